@@ -2,11 +2,11 @@
 
 import { mask } from '../core/text/mask';
 import type { Cause, Likelihood, Observation } from './diagnosis';
-import { type OwnNames, type Placeholders, placeholderNames, withOwnNames } from './placeholders';
+import { type Placeholders, type ProjectNameMap, placeholderNames, withProjectNames } from './placeholders';
 import type { Hypothesis, Symptom } from './symptom';
 import { symptoms } from './symptoms';
 
-const placeholder = new RegExp(String.raw`\b(?:${placeholderNames.join('|')})\b`, 'g');
+const placeholderPattern = new RegExp(String.raw`\b(?:${placeholderNames.join('|')})\b`, 'g');
 
 /** Every hypothesis by id, with its symptom, in catalogue order. */
 export const hypotheses: ReadonlyMap<string, { readonly symptom: Symptom; readonly hypothesis: Hypothesis }> = new Map(
@@ -20,7 +20,7 @@ export type Wording = Partial<Pick<Hypothesis, 'cause' | 'why' | 'look' | 'shows
 export function causeOf(
   id: string,
   evidence: readonly Observation[],
-  names: OwnNames = {},
+  names: ProjectNameMap = {},
   values: Placeholders = {},
   likelihood?: Likelihood,
   wording?: Wording,
@@ -29,12 +29,12 @@ export function causeOf(
   if (!entry) throw new Error(`The catalogue has no cause \`${id}\`.`);
   const { cause, why, look, shell, onPeer, shows, fix, rules } = { ...entry.hypothesis, ...wording };
   // Substitute project names before placeholder values, because a value from the user's log may itself contain `my_app`.
-  const own = (text: string): string => withOwnNames(text, names);
-  const command = own(look).replace(placeholder, (name) => {
+  const own = (text: string): string => withProjectNames(text, names);
+  const command = own(look).replace(placeholderPattern, (name) => {
     const value = values[name as keyof Placeholders];
-    return value !== undefined && isSafe(value) ? value : name;
+    return value !== undefined && isSafeInCommand(value) ? value : name;
   });
-  const on = values.PEER !== undefined && isSafe(values.PEER) ? values.PEER : 'the affected node';
+  const on = values.PEER !== undefined && isSafeInCommand(values.PEER) ? values.PEER : 'the affected node';
   return {
     id,
     symptom: entry.symptom.id,
@@ -49,4 +49,4 @@ export function causeOf(
 }
 
 /** Whether a value needs no escaping in a shell or an Elixir string, and is neither a flag nor a secret. */
-const isSafe = (value: string): boolean => /^[A-Za-z0-9:][\w.@:-]{0,254}$/.test(value) && mask(value) === value;
+const isSafeInCommand = (value: string): boolean => /^[A-Za-z0-9:][\w.@:-]{0,254}$/.test(value) && mask(value) === value;

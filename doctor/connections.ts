@@ -33,13 +33,13 @@ export interface Connections {
 }
 
 /** Up to this many nodes, each is a group of its own. */
-const mostUngrouped = 6;
+const maxUngroupedNodes = 6;
 
 export function connectionsOf(views: readonly NodeView[]): Connections {
   const nodes = withMentionedNodes(views);
   const seen = new Map(nodes.map(({ name, sees }) => [name, sees && new Set(sees)]));
   const nodeSees = (from?: NodeView, to?: NodeView) => from && to && seen.get(from.name)?.has(to.name);
-  const members = nodes.length <= mostUngrouped ? nodes.map((node) => [node]) : grouped(nodes, nodeSees);
+  const members = nodes.length <= maxUngroupedNodes ? nodes.map((node) => [node]) : groupByConnections(nodes, nodeSees);
   const groups = members.map(
     (own, index): NodeGroup => ({
       number: index + 1,
@@ -85,7 +85,10 @@ function withMentionedNodes(views: readonly NodeView[]): readonly NodeView[] {
 }
 
 /** Nodes are alike if they see, and are seen by, the same other nodes, and either all see each other or none does. The largest group is first. */
-function grouped(nodes: readonly NodeView[], sees: (from: NodeView, to: NodeView) => boolean | undefined): readonly NodeView[][] {
+function groupByConnections(
+  nodes: readonly NodeView[],
+  sees: (from: NodeView, to: NodeView) => boolean | undefined,
+): readonly NodeView[][] {
   const signature = (node: NodeView, ownEntry: string) =>
     nodes.map((other) => (other === node ? ownEntry : `${Number(sees(node, other) ?? 0)}${Number(sees(other, node) ?? 0)}`)).join('');
   const groupBy = (some: readonly NodeView[], ownEntry: string) => {

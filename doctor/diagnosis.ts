@@ -4,7 +4,7 @@ export interface Diagnosis {
   /** The input: the project's files, a log, the probe's output, or a symptom that the user chose. */
   readonly source: 'project' | 'log' | 'probe' | 'symptom';
   /** How much input was examined. Absent if `source` is `symptom`. */
-  readonly checked?: Checked;
+  readonly checked?: DiagnosisCoverage;
   /** Most likely first. */
   readonly causes: readonly Cause[];
   /** Questions that the input leaves open, with advice on how to answer them. */
@@ -14,7 +14,7 @@ export interface Diagnosis {
 }
 
 /** How much input a diagnosis examined. */
-export interface Checked {
+export interface DiagnosisCoverage {
   /** True if nothing relevant was found to check, so an empty list of causes proves nothing. */
   readonly isNothing: boolean;
   /** The counts below, as sentences. */

@@ -1,18 +1,18 @@
 /** The entry point of a diagnosis, for the command line and the editor alike. */
 import { causeOf } from './causes';
-import { checkedInInput } from './checked';
+import { inputCoverage } from './checked';
 import type { Cause, Diagnosis } from './diagnosis';
 import { compareWithEffects, foldEffects } from './effects';
 import { contextLines } from './log/context';
-import { createScanner, mostSightings } from './log/scanner';
+import { createScanner, maxMatchesPerPattern } from './log/scanner';
 import { type Suspect, suspectsIn } from './log/suspects';
 import type { Cluster } from './probe/cluster';
 import { diagnoseReports, joinSuspects } from './probe/diagnose';
-import { isMnesiaWhole, withoutDisproved, withoutUnlogged } from './probe/disproof';
+import { demoteUnloggedCookieMismatch, isMnesiaFullyJoined, withoutDisproved } from './probe/disproof';
 import { createProbeReader } from './probe/output';
 import { cookiesNotCompared } from './probe/views';
 import { commonPort, runsWithoutEpmd, wordingWithoutEpmd } from './probe/without-epmd';
-import { type KnownProject, namesIn, withOwnFix, withProject } from './project';
+import { type KnownProject, namesIn, withProjectAdvice, withProjectEvidence } from './project';
 import { symptoms } from './symptoms';
 
 export { ProbeOutputError } from './probe/output';
@@ -30,7 +30,7 @@ export interface Doctor {
 const lines = symptoms.flatMap((symptom) => symptom.lines ?? []);
 const knownLines = [...lines, ...contextLines];
 
-const mnesiaRejoined =
+const mnesiaRejoinedNote =
   'Mnesia logged a partition, and now runs on all its nodes together. The input does not show whether anything was written in between: if so, compare the tables on the nodes.';
 
 /** Replaces the default epmd port in a cause's texts with the cluster's own, if all nodes use the same one. */
@@ -59,11 +59,11 @@ export function createDoctor(): Doctor {
       const probed = reports.length > 0 ? diagnoseReports(reports, project?.formation) : undefined;
       const { suspects: logged, open } = suspectsIn(probed ? { ...log, present: probed.present } : log, lines);
       const standing = (all: readonly Suspect[]) => (probed ? withoutDisproved(all, probed.suspects, probed.cluster) : all);
-      const suspects = probed ? joinSuspects(withoutUnlogged(probed.suspects, log, probed.cluster), standing(logged)) : logged;
-      const ranked = foldEffects([...(project ? standing(withProject(suspects, project)) : suspects)].sort(compareWithEffects));
+      const suspects = probed ? joinSuspects(demoteUnloggedCookieMismatch(probed.suspects, log, probed.cluster), standing(logged)) : logged;
+      const ranked = foldEffects([...(project ? standing(withProjectEvidence(suspects, project)) : suspects)].sort(compareWithEffects));
       const isOpen = (id: string) => ranked.some((suspect) => suspect.id === id && suspect.likelihood !== 'certain');
-      const hasRejoined = logged.some(({ id }) => id === 'mnesia-diverged') && probed && isMnesiaWhole(probed.cluster);
-      const truncated = `A line occurs with more than ${mostSightings} different names, and only the first were used. Pass a shorter part of the log.`;
+      const hasRejoined = logged.some(({ id }) => id === 'mnesia-diverged') && probed && isMnesiaFullyJoined(probed.cluster);
+      const truncated = `A line occurs with more than ${maxMatchesPerPattern} different names, and only the first were used. Pass a shorter part of the log.`;
       const names = namesIn(project ?? {});
       const causes = ranked.map(({ id, evidence, placeholders, likelihood }) =>
         probed && runsWithoutEpmd(probed.cluster)
@@ -72,13 +72,13 @@ export function createDoctor(): Doctor {
       );
       return {
         source: probed ? 'probe' : 'log',
-        checked: checkedInInput(log, probed?.nodes),
-        causes: causes.map((cause) => withOwnFix(probed ? withEpmdPort(cause, probed.cluster) : cause, project?.formation)),
+        checked: inputCoverage(log, probed?.nodes),
+        causes: causes.map((cause) => withProjectAdvice(probed ? withEpmdPort(cause, probed.cluster) : cause, project?.formation)),
         unknown: [
           ...(probed?.unknown ?? []),
           ...(probed && !log.hasLogs && logged.length === 0 && isOpen('cookies-differ') ? [cookiesNotCompared] : []),
           ...new Set(open.filter(({ guesses }) => guesses.some(isOpen)).map(({ text }) => text)),
-          ...(hasRejoined ? [mnesiaRejoined] : []),
+          ...(hasRejoined ? [mnesiaRejoinedNote] : []),
           ...(log.isTruncated ? [truncated] : []),
         ],
         ...(probed && { nodes: probed.nodes }),

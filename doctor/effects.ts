@@ -4,10 +4,10 @@ import type { Observation } from './diagnosis';
 import { compareSuspects, type Suspect } from './log/suspects';
 
 /** Causes that report a missing connection without explaining it. */
-const gaps: ReadonlySet<string> = new Set(['cluster-partitioned', 'link-missing', 'expected-node-absent']);
+const missingLinkCauses: ReadonlySet<string> = new Set(['cluster-partitioned', 'link-missing', 'expected-node-absent']);
 
 /** Damage that a lost connection does to the cluster's state. Each needs its own repair, so it remains a separate cause. */
-const damage: ReadonlySet<string> = new Set([
+const stateDamageCauses: ReadonlySet<string> = new Set([
   'called-node-unreachable',
   'registry-name-conflict',
   'pid-of-restarted-node',
@@ -25,8 +25,8 @@ const damage: ReadonlySet<string> = new Set([
 export function compareWithEffects(a: Suspect, b: Suspect): number {
   const tier = ({ id, likelihood }: Suspect) => {
     if (likelihood === 'possible') return 4;
-    if (damage.has(id)) return 3;
-    if (gaps.has(id) || id === 'views-disagree') return 2;
+    if (stateDamageCauses.has(id)) return 3;
+    if (missingLinkCauses.has(id) || id === 'views-disagree') return 2;
     return likelihood === 'likely' ? 1 : 0;
   };
   return tier(a) - tier(b) || compareSuspects(a, b);
@@ -36,7 +36,7 @@ const preventsConnection = (id: string): boolean =>
   hypotheses.get(id)?.symptom.id === 'nodes-do-not-connect' || ['address-families-differ', 'listens-on-other-address'].includes(id);
 
 /** Maps a cause to the prefix of the `differs-from-project` evidence about the same setting. */
-const settingOf: Readonly<Record<string, string>> = {
+const settingLabelByCause: Readonly<Record<string, string>> = {
   'short-name-dials-long': 'The kind of name',
   'long-name-dials-short': 'The kind of name',
   'base-name-differs': 'The base name',
@@ -71,12 +71,13 @@ const bootSymptoms: ReadonlySet<string> = new Set([
 ]);
 
 /** The maximum distance between log lines that belong to the same crash. */
-const linesOfCrash = 40;
+const maxCrashLineDistance = 40;
 
 const areLoggedTogether = (a: Suspect, b: Suspect): boolean =>
   a.evidence.some(
     ({ log }) =>
-      log && b.evidence.some((other) => other.log && other.log.file === log.file && Math.abs(other.log.line - log.line) <= linesOfCrash),
+      log &&
+      b.evidence.some((other) => other.log && other.log.file === log.file && Math.abs(other.log.line - log.line) <= maxCrashLineDistance),
   );
 
 /** Symptoms that also occur on a running node. They explain a failed boot only if they appear as the reason in its crash report. */
@@ -86,12 +87,14 @@ const runtimeSymptoms: ReadonlySet<string> = new Set([
   'queries-fail-under-load',
   'nodes-are-not-alike',
 ]);
-const linesOfReason = 6;
+const maxReasonLineDistance = 6;
 
 const isReasonOf = (cause: Suspect, crash: Suspect): boolean =>
   runtimeSymptoms.has(symptomOf(cause)) &&
   crash.evidence.some(({ log: at }) =>
-    cause.evidence.some(({ log }) => at && log && log.file === at.file && log.line >= at.line && log.line <= at.line + linesOfReason),
+    cause.evidence.some(
+      ({ log }) => at && log && log.file === at.file && log.line >= at.line && log.line <= at.line + maxReasonLineDistance,
+    ),
   );
 
 /** Whether a missing node's own log explains why it went down. */
@@ -102,7 +105,7 @@ const explainsAbsence = (cause: Suspect, other: Suspect): boolean =>
   isAboutSameNode(cause, other);
 
 /** Causes that leave a node running, but unable to serve the cluster. */
-const stalls: ReadonlySet<string> = new Set([
+const stallCauses: ReadonlySet<string> = new Set([
   'descriptors-exhausted',
   'port-limit-reached',
   'process-limit-reached',
@@ -110,10 +113,10 @@ const stalls: ReadonlySet<string> = new Set([
   'schedulers-saturated',
 ]);
 
-function followsStall(effect: Suspect, cause: Suspect): boolean {
+function isEffectOfStall(effect: Suspect, cause: Suspect): boolean {
   const { id, evidence } = effect;
   // A limit that has not been reached yet has no effects.
-  if (!stalls.has(cause.id) || (cause.likelihood !== 'certain' && symptomOf(cause) === 'node-goes-down')) return false;
+  if (!stallCauses.has(cause.id) || (cause.likelihood !== 'certain' && symptomOf(cause) === 'node-goes-down')) return false;
   // `net_kernel` crashes if it cannot spawn, and takes the VM with it.
   if (id === 'node-not-distributed' || (id === 'application-exited' && evidence.some((one) => wordsOf(one).includes('kernel'))))
     return cause.id === 'process-limit-reached' && sharesLog(cause, effect);
@@ -129,9 +132,9 @@ const isHalfJoined = ({ text }: Observation): boolean => text.startsWith('Only o
 const sharesLog = (a: Suspect, b: Suspect): boolean =>
   a.evidence.some(({ log }) => log && b.evidence.some((other) => other.log && other.log.file === log.file));
 
-function follows(effect: Suspect, cause: Suspect): boolean {
+function isEffectOf(effect: Suspect, cause: Suspect): boolean {
   const { id, evidence } = effect;
-  if (followsStall(effect, cause)) return true;
+  if (isEffectOfStall(effect, cause)) return true;
   if (id === 'global-lock-held') return cause.id === 'node-not-responding';
   if (['application-start-failed', 'vm-crashed'].includes(id))
     return bootSymptoms.has(symptomOf(cause)) ? areLoggedTogether(cause, effect) : isReasonOf(cause, effect);
@@ -139,7 +142,8 @@ function follows(effect: Suspect, cause: Suspect): boolean {
   if (id === 'node-stopped') return symptomOf(cause) === 'distribution-does-not-start' && areLoggedTogether(cause, effect);
   if (cause.likelihood === 'possible') return false;
   if (['peer-not-running', 'expected-node-absent', 'node-not-responding'].includes(id) && explainsAbsence(cause, effect)) return true;
-  if (id === 'peer-not-in-epmd' && cause.likelihood === 'certain' && !stalls.has(cause.id) && explainsAbsence(cause, effect)) return true;
+  if (id === 'peer-not-in-epmd' && cause.likelihood === 'certain' && !stallCauses.has(cause.id) && explainsAbsence(cause, effect))
+    return true;
   if (id === 'node-not-responding' && cause.id === 'links-overloaded' && cause.evidence.some(({ log }) => !log))
     return isAboutSameNode(cause, effect);
   if (id === 'stale-pid') return cause.id === 'pid-of-restarted-node' && areLoggedTogether(cause, effect);
@@ -151,10 +155,12 @@ function follows(effect: Suspect, cause: Suspect): boolean {
       : ['node-cannot-be-dialled', 'connection-lost'].includes(cause.id);
   }
   if (cause.likelihood !== 'certain') return false;
-  if (id === 'differs-from-project') return evidence.every(({ text }) => text.startsWith(`${settingOf[cause.id]} `));
+  if (id === 'differs-from-project') return evidence.every(({ text }) => text.startsWith(`${settingLabelByCause[cause.id]} `));
   if (id === 'expected-node-absent' && isUnnamedNode(cause, effect)) return true;
   if (!preventsConnection(cause.id) || !isAboutSameNode(cause, effect)) return false;
-  return gaps.has(id) || id === 'node-cannot-be-dialled' || (id === 'host-part-differs' && cause.id === 'short-name-dials-long');
+  return (
+    missingLinkCauses.has(id) || id === 'node-cannot-be-dialled' || (id === 'host-part-differs' && cause.id === 'short-name-dials-long')
+  );
 }
 
 /** Guesses at why a connection was lost, which are dropped once another cause explains it. */
@@ -168,7 +174,7 @@ const guessesOfLostLink: ReadonlySet<string> = new Set([
 
 function isExplained(guess: Suspect, cause: Suspect): boolean {
   if (guess.likelihood === 'possible' && explainsAbsence(cause, guess)) return true;
-  if (guess.likelihood === 'possible' && stalls.has(cause.id) && cause.likelihood === 'certain' && isAboutSameNode(cause, guess))
+  if (guess.likelihood === 'possible' && stallCauses.has(cause.id) && cause.likelihood === 'certain' && isAboutSameNode(cause, guess))
     return true;
   if (cause.id === 'node-cannot-be-dialled')
     return guess.likelihood === 'possible' && guessesOfLostLink.has(guess.id) && isAboutSameNode(cause, guess);
@@ -184,15 +190,15 @@ function isExplained(guess: Suspect, cause: Suspect): boolean {
   return guess.likelihood === 'possible' && (preventsConnection(guess.id) || guessesOfLostLink.has(guess.id));
 }
 
-const mostOfEffect = 2;
+const maxEvidencePerEffect = 2;
 
 /** Merges each effect into its cause's evidence, and drops explained guesses. Preserves the order of `ranked`. */
 export function foldEffects(ranked: readonly Suspect[]): readonly Suspect[] {
-  const causeOf = new Map(ranked.map((effect) => [effect, ranked.find((cause) => cause !== effect && follows(effect, cause))]));
+  const causeOf = new Map(ranked.map((effect) => [effect, ranked.find((cause) => cause !== effect && isEffectOf(effect, cause))]));
   const effectsOf = (cause: Suspect): readonly Observation[] =>
     ranked
       .filter((effect) => causeOf.get(effect) === cause)
-      .flatMap((effect) => [...effect.evidence.slice(0, mostOfEffect), ...effectsOf(effect)]);
+      .flatMap((effect) => [...effect.evidence.slice(0, maxEvidencePerEffect), ...effectsOf(effect)]);
   const folded = ranked
     .filter((suspect) => !causeOf.get(suspect))
     .map((cause) => ({

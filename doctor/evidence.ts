@@ -6,8 +6,8 @@ import { applyEdits, lineAt, lineStarts } from '../core/text/positions';
 import type { FindingFacts } from './gotcha';
 
 /** Context lines around a finding outside a function, and the maximum lines to search for a function's start or end. */
-const around = 2;
-const within = 40;
+const contextLineCount = 2;
+const maxFunctionLines = 40;
 
 /** Returns a finding's location and code excerpt for use in documents. `starts` are the offsets of the text's lines. */
 export function factsOfFinding(
@@ -30,12 +30,12 @@ export function factsOfFinding(
 
 /** The lines of the function around a finding; where there is none, or it is long, a few around the finding itself. Lines count from 0. */
 function excerptOf(lines: readonly string[], from: number, to: number): { readonly first: number; readonly last: number } {
-  const few = { first: Math.max(0, from - around), last: Math.min(lines.length - 1, to + around) };
+  const few = { first: Math.max(0, from - contextLineCount), last: Math.min(lines.length - 1, to + contextLineCount) };
   const indentOf = (line: string): number => line.length - line.trimStart().length;
-  for (let first = from; first >= Math.max(0, from - within); first--) {
+  for (let first = from; first >= Math.max(0, from - maxFunctionLines); first--) {
     const head = lines[first] ?? '';
     if (!/^\s*(?:def|defp|defmacro|defmacrop)\s/.test(head)) continue;
-    for (let at = first + 1; at <= Math.min(lines.length - 1, first + within); at++) {
+    for (let at = first + 1; at <= Math.min(lines.length - 1, first + maxFunctionLines); at++) {
       const line = lines[at] ?? '';
       if (line.trim() === '' || indentOf(line) > indentOf(head)) continue;
       // Without a matching `end`, this is a `do:` function, which ended on the previous line.

@@ -1,8 +1,8 @@
 /** A gotcha: an entry for the knowledge base that says what was wrong, what is right, and why it matters. Made from a finding or from a rule alone. */
 
 import type { FindingFacts, RuleFacts } from '../core/lint/evidence';
-import { fenced, joinLines, languageOf, links, plain } from '../core/text/markdown';
-import { continued } from '../core/text/words';
+import { escapeMarkdown, fencedCodeLines, joinLines, languageOf, links } from '../core/text/markdown';
+import { lowercaseFirst } from '../core/text/words';
 import { type Section, slug } from '../design/shared/learnings';
 import { symptomsOfRule } from './symptoms';
 
@@ -45,15 +45,15 @@ export function withoutCarets(code: string): string {
 
 function entry(rule: RuleFacts, problem: readonly string[], wrong: string, right: string | undefined, path: string | undefined): Section {
   const language = languageOf(path);
-  const symptoms = symptomsOfRule(rule.id).map((symptom) => continued(symptom.title));
+  const symptoms = symptomsOfRule(rule.id).map((symptom) => lowercaseFirst(symptom.title));
   return {
     id: `gotcha/${slug(rule.id)}`,
-    heading: `### ${plain(rule.summary.replace(/\.$/, ''))}`,
+    heading: `### ${escapeMarkdown(rule.summary.replace(/\.$/, ''))}`,
     parent: gotchasHeading,
     body: joinLines([
       ...problem,
-      ...(wrong.trim() === '' ? [] : ['**Wrong**', '', ...fenced(language, withoutCarets(wrong))]),
-      ...(right === undefined || right.trim() === '' ? [] : ['**Right**', '', ...fenced(language, withoutCarets(right))]),
+      ...(wrong.trim() === '' ? [] : ['**Wrong**', '', ...fencedCodeLines(language, withoutCarets(wrong))]),
+      ...(right === undefined || right.trim() === '' ? [] : ['**Right**', '', ...fencedCodeLines(language, withoutCarets(right))]),
       `**Why it matters** (${rule.category})`,
       '',
       outdented(rule.rationale),

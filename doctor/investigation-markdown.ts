@@ -1,11 +1,11 @@
 /** Renders an investigation as a section of the knowledge base, with blanks for the facts that only the user knows. */
-import { bullets, codeSpan, fenced, joinLines, numbered, plain, proseMarkdown, table } from '../core/text/markdown';
+import { bullets, codeSpan, escapeMarkdown, fencedCodeLines, joinLines, numberedList, proseMarkdown, table } from '../core/text/markdown';
 import type { Section } from '../design/shared/learnings';
 import { connectionsOf, describeView } from './connections';
 import type { Cause, Diagnosis, NodeView, Observation } from './diagnosis';
 import type { FindingFacts } from './gotcha';
 import { type Change, type DeploymentRows, type Investigation, investigateSymptom } from './investigation';
-import type { OwnNames } from './placeholders';
+import type { ProjectNameMap } from './placeholders';
 import type { Symptom } from './symptom';
 
 const toComplete = '_to be completed_';
@@ -30,10 +30,10 @@ export function investigationSection(investigation: Investigation): Section {
       '',
       first
         ? `The most likely first. ${howToConfirm}`
-        : `Netsplit found no known cause. ${diagnosis.checked ? `${plain(diagnosis.checked.text)} ` : ''}Suspected cause: ${toComplete}`,
+        : `Netsplit found no known cause. ${diagnosis.checked ? `${escapeMarkdown(diagnosis.checked.text)} ` : ''}Suspected cause: ${toComplete}`,
       '',
       ...causes.flatMap(causeLines),
-      ...(guide ? ['### Investigation steps', '', ...numbered(guide.steps.map(({ label, text }) => `**${label}.** ${text}`))] : []),
+      ...(guide ? ['### Investigation steps', '', ...numberedList(guide.steps.map(({ label, text }) => `**${label}.** ${text}`))] : []),
       '### Evidence',
       '',
       ...evidenceLines(diagnosis),
@@ -68,7 +68,7 @@ function withoutAutolinks(text: string): string {
   const words = (prose: string) =>
     prose
       .split(' ')
-      .map((word) => (/@|:\/\/|www\./i.test(word) ? plain(word).replace(/[@:.]/g, '\\$&') : plain(word)))
+      .map((word) => (/@|:\/\/|www\./i.test(word) ? escapeMarkdown(word).replace(/[@:.]/g, '\\$&') : escapeMarkdown(word)))
       .join(' ');
   return oneLine(text)
     .split('`')
@@ -97,7 +97,7 @@ function causeLines({ title, likelihood, why, confirm, fix }: Cause, index: numb
     '',
     proseMarkdown(why),
     '',
-    ...fenced(confirm.language ?? '', confirm.command),
+    ...fencedCodeLines(confirm.language ?? '', confirm.command),
     `**If so**: ${proseMarkdown(confirm.shows)}`,
     '',
     `**Fix**: ${proseMarkdown(fix)}`,
@@ -123,7 +123,7 @@ function observationItem({ text, log, place, rule }: Observation, lead: string):
   ].join('; ');
   if (rule !== undefined && !log) return `${lead}${where}: ${proseMarkdown(oneLine(text))} (${codeSpan(rule)})`;
   // Indent the block, so that no log line can parse as a section marker, which must start in the first column.
-  const block = fenced('text', text.replace(/\r\n?|[\u2028\u2029]/g, '\n')).flatMap((part) => part.split('\n'));
+  const block = fencedCodeLines('text', text.replace(/\r\n?|[\u2028\u2029]/g, '\n')).flatMap((part) => part.split('\n'));
   return [`${lead}${where}`.trimEnd(), '', ...block.map((line) => (line === '' ? '' : `  ${line}`))].join('\n');
 }
 
@@ -134,7 +134,7 @@ function nodeLines(nodes: readonly NodeView[]): readonly string[] {
   const items = connections.groups.map(
     (group) => `${group.nodes.map(nodeText).join(', ')}: ${describeView(group, connections, ({ number }) => `no. ${number}`)}`,
   );
-  return ['#### Who sees whom', '', connections.summary, '', ...numbered(items)];
+  return ['#### Who sees whom', '', connections.summary, '', ...numberedList(items)];
 }
 
 function deploymentLines({ title, rows }: DeploymentRows): readonly string[] {
@@ -147,13 +147,14 @@ function deploymentLines({ title, rows }: DeploymentRows): readonly string[] {
 }
 
 function changeLines({ rule, language, before, after, example }: Change): readonly string[] {
-  const beforeLines = ['Before:', '', ...fenced(language, before)];
-  if (after !== undefined) return [...beforeLines, 'After:', '', ...fenced(language, after)];
-  const exampleLines = example === undefined ? [] : [`An example of correct code, from \`${rule}\`:`, '', ...fenced(language, example)];
+  const beforeLines = ['Before:', '', ...fencedCodeLines(language, before)];
+  if (after !== undefined) return [...beforeLines, 'After:', '', ...fencedCodeLines(language, after)];
+  const exampleLines =
+    example === undefined ? [] : [`An example of correct code, from \`${rule}\`:`, '', ...fencedCodeLines(language, example)];
   return [...beforeLines, `After: ${toComplete}`, '', ...exampleLines];
 }
 
 /** The investigation of a symptom, as a section of the knowledge base. */
-export function investigationOf(symptom: Symptom, findings: readonly FindingFacts[] = [], names: OwnNames = {}): Section {
+export function investigationOf(symptom: Symptom, findings: readonly FindingFacts[] = [], names: ProjectNameMap = {}): Section {
   return investigationSection(investigateSymptom(symptom, { findings, names }));
 }

@@ -2,12 +2,12 @@
 import type { Formation, Row } from '../core/project/formation/model';
 import { languageOf } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
-import type { Labelled } from '../design/shared/labelled';
+import type { LabelledText } from '../design/shared/labelled';
 import { causeOf } from './causes';
 import type { Cause, Diagnosis, Observation } from './diagnosis';
 import { type FindingFacts, goodExample, withoutCarets } from './gotcha';
-import { type OwnNames, withOwnNames } from './placeholders';
-import { namesIn, withOwnFix } from './project';
+import { type ProjectNameMap, withProjectNames } from './placeholders';
+import { namesIn, withProjectAdvice } from './project';
 import type { Steps, Symptom } from './symptom';
 import { symptoms } from './symptoms';
 
@@ -30,7 +30,7 @@ export interface Investigation {
 
 export interface Guide {
   readonly looksLike: string;
-  readonly steps: readonly Labelled[];
+  readonly steps: readonly LabelledText[];
   readonly verify: string;
   readonly prevent: string;
 }
@@ -52,9 +52,9 @@ export interface DeploymentRows {
   readonly rows: readonly Row[];
 }
 
-export interface Background {
+export interface InvestigationContext {
   readonly project?: string;
-  readonly names?: OwnNames;
+  readonly names?: ProjectNameMap;
   readonly formation?: Formation;
   readonly findings?: readonly FindingFacts[];
   readonly deployments?: readonly DeploymentRows[];
@@ -72,20 +72,23 @@ const stepTitles: readonly (readonly [keyof Steps, string])[] = [
 ];
 
 /** Lists a symptom's causes in catalogue order, except that causes with lint findings in this project come first. */
-export function investigateSymptom(symptom: Symptom, background: Background): Investigation {
+export function investigateSymptom(symptom: Symptom, background: InvestigationContext): Investigation {
   const { findings = [], formation } = background;
   const causes = symptom.hypotheses.map(({ id, rules }) =>
-    withOwnFix(causeOf(id, findings.filter(({ rule }) => rules.includes(rule.id)).map(observationOf), namesIn(background)), formation),
+    withProjectAdvice(
+      causeOf(id, findings.filter(({ rule }) => rules.includes(rule.id)).map(observationOf), namesIn(background)),
+      formation,
+    ),
   );
   causes.sort((one, other) => Number(other.evidence.length > 0) - Number(one.evidence.length > 0));
-  return { id: symptom.id, title: symptom.title, ...completed({ source: 'symptom', causes, unknown: [] }, symptom, background) };
+  return { id: symptom.id, title: symptom.title, ...buildInvestigation({ source: 'symptom', causes, unknown: [] }, symptom, background) };
 }
 
 /** The investigation of a log, of the probe's output or of the project's files. */
-export function investigateDiagnosis(diagnosis: Diagnosis, input: string | undefined, background: Background): Investigation {
+export function investigateDiagnosis(diagnosis: Diagnosis, input: string | undefined, background: InvestigationContext): Investigation {
   const [first] = diagnosis.causes;
   const symptom = symptoms.find(({ id }) => id === first?.symptom);
-  const rest = completed(diagnosis, symptom, background);
+  const rest = buildInvestigation(diagnosis, symptom, background);
   return {
     id: `${diagnosis.source}/${first?.id ?? 'no-known-cause'}`,
     title: rest.diagnosis.causes[0]?.title ?? (diagnosis.checked?.isNothing ? 'Nothing was checked' : 'No known cause found'),
@@ -105,10 +108,14 @@ function withRule(observation: Observation, { rules }: Cause): Observation {
   return rule === undefined ? observation : { ...observation, text: text.slice(0, -` (${rule})`.length), rule };
 }
 
-function completed(diagnosis: Diagnosis, symptom: Symptom | undefined, background: Background): Omit<Investigation, 'id' | 'title'> {
+function buildInvestigation(
+  diagnosis: Diagnosis,
+  symptom: Symptom | undefined,
+  background: InvestigationContext,
+): Omit<Investigation, 'id' | 'title'> {
   const { project, findings = [], deployments = [] } = background;
   const names = namesIn(background);
-  const own = (text: string) => withOwnNames(text, names);
+  const own = (text: string) => withProjectNames(text, names);
   const causes = diagnosis.causes.map((cause) => ({
     ...cause,
     evidence: [...new Map(cause.evidence.map((one) => [JSON.stringify(one), withRule(one, cause)])).values()],

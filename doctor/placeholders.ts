@@ -1,10 +1,10 @@
 /** Replaces the catalogue's sample names (`MyApp.Repo`, `my_app`) with the project's own, or with obvious placeholders. */
 
 /** Maps sample names to the project's: `MyApp.Repo` → `Shop.Repo`, `my_app` → `shop`, and `my_app@` → the base name of its nodes. */
-export type OwnNames = Readonly<Record<string, string>>;
+export type ProjectNameMap = Readonly<Record<string, string>>;
 
 /** `MyApp.Leader` becomes `Shop.Election` if `names` has it, and otherwise `YOUR_LEADER`, which Elixir still parses. */
-export function withOwnNames(text: string, names: OwnNames): string {
+export function withProjectNames(text: string, names: ProjectNameMap): string {
   return text.replace(
     /\bMyApp\.([A-Z]\w*)|\bmy_app\b(?=(@?))/g,
     (name, role: string = 'App', at: string = '') => names[name + at] ?? names[name] ?? `YOUR_${role.toUpperCase()}`,

@@ -4,21 +4,21 @@ import { code } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
 import { splitProse } from '../core/text/words';
 import { causeOf, hypotheses } from './causes';
-import { checkedInProject } from './checked';
+import { projectCoverage } from './checked';
 import type { Cause, Diagnosis, Observation } from './diagnosis';
 import type { Suspect } from './log/suspects';
-import type { OwnNames, Placeholders } from './placeholders';
+import type { Placeholders, ProjectNameMap } from './placeholders';
 
 /** The project facts that the CLI or editor supplies. Paths are project-relative with `/`, and lines are 1-based. */
 export interface KnownProject {
   /** The findings of `doctorRules`; others are ignored. */
   readonly findings: readonly { readonly rule: string; readonly message: string; readonly path: string; readonly line: number }[];
   readonly formation?: Formation;
-  readonly names?: OwnNames;
+  readonly names?: ProjectNameMap;
 }
 
 /** The project's names, with the base name of its nodes: the one that discovery dials, or else the one that they start with. */
-export function namesIn({ names, formation }: Pick<KnownProject, 'names' | 'formation'>): OwnNames {
+export function namesIn({ names, formation }: Pick<KnownProject, 'names' | 'formation'>): ProjectNameMap {
   const basenames = (formation?.deployments ?? []).flatMap(({ discovery, nodeName }) => {
     const dialled = discovery.flatMap(({ dials, hosts }) => (dials.kind === 'unknown' || hosts ? [] : dials.value.basename));
     return dialled.length > 0 || nodeName.kind === 'unknown' ? dialled : nodeName.value.basename;
@@ -91,7 +91,7 @@ function namesAgree(part: 'basename' | 'hostKind', { nodeName, discovery }: Depl
 }
 
 /** For each cause, a predicate that makes the cause unlikely if it holds for every deployment. */
-const speaksAgainst: Readonly<Record<string, (deployment: Deployment) => boolean>> = {
+const counterEvidenceByCause: Readonly<Record<string, (deployment: Deployment) => boolean>> = {
   'base-name-differs': (deployment) => namesAgree('basename', deployment),
   'host-part-differs': (deployment) => namesAgree('hostKind', deployment),
   'short-name-dials-long': ({ distribution }) => distribution.kind === 'known' && distribution.value === 'long',
@@ -110,32 +110,36 @@ const formationSymptoms: ReadonlySet<string> = new Set(['nodes-do-not-connect', 
 
 const isAboutFormation = (cause: string): boolean => formationSymptoms.has(hypotheses.get(cause)?.symptom.id ?? '');
 
-const checkRelease =
+const checkReleaseAdvice =
   'Check that every node runs a release built from the current files, including `rel/`, and that its environment does not override them.';
 
 /** For each cause: the setting that its advice asks for, a phrase for a file that already has it, and the remaining advice. */
-const advised: Readonly<
+const adviceIfAlreadySet: Readonly<
   Record<string, readonly [setting: (deployment: Deployment) => Fact<unknown> | false | undefined, done: string, rest: string]>
 > = {
-  'short-name-dials-long': [longNames, 'asks for long names', checkRelease],
-  'short-name-with-dots': [longNames, 'asks for long names', checkRelease],
+  'short-name-dials-long': [longNames, 'asks for long names', checkReleaseAdvice],
+  'short-name-with-dots': [longNames, 'asks for long names', checkReleaseAdvice],
   'node-not-distributed': [
     ({ distribution }) => knownValue(distribution) !== 'none' && distribution,
     'turns distribution on',
-    checkRelease,
+    checkReleaseAdvice,
   ],
   'long-name-dials-short': [
     ({ distribution }) => knownValue(distribution) === 'short' && distribution,
     'asks for short names',
-    checkRelease,
+    checkReleaseAdvice,
   ],
-  'base-name-differs': [(each) => namesAgree('basename', each) && each.nodeName, 'sets the base name that discovery dials', checkRelease],
+  'base-name-differs': [
+    (each) => namesAgree('basename', each) && each.nodeName,
+    'sets the base name that discovery dials',
+    checkReleaseAdvice,
+  ],
   'host-part-differs': [
     (each) => namesAgree('hostKind', each) && each.nodeName,
     'names the node after the kind of host that discovery dials',
     'If the nodes have moved, update the list of hosts or the DNS records. Otherwise compare `node()` on the peer with the dialled name.',
   ],
-  'ipv6-without-inet6': [({ addressFamily }) => knownValue(addressFamily) === 'ipv6' && addressFamily, 'selects IPv6', checkRelease],
+  'ipv6-without-inet6': [({ addressFamily }) => knownValue(addressFamily) === 'ipv6' && addressFamily, 'selects IPv6', checkReleaseAdvice],
   'cookies-differ': [
     ({ cookie }) => knownValue(cookie) !== 'build' && cookie,
     'sets the cookie',
@@ -151,7 +155,11 @@ const advised: Readonly<
     'sets `net_ticktime`',
     'Restart the nodes that run with another tick time, and give every deployment the same.',
   ],
-  'discovery-off': [({ discovery }) => discovery.find(({ enabled }) => knownValue(enabled))?.enabled, 'configures discovery', checkRelease],
+  'discovery-off': [
+    ({ discovery }) => discovery.find(({ enabled }) => knownValue(enabled))?.enabled,
+    'configures discovery',
+    checkReleaseAdvice,
+  ],
 };
 
 function longNames({ distribution }: Deployment): Fact<unknown> | false {
@@ -159,18 +167,18 @@ function longNames({ distribution }: Deployment): Fact<unknown> | false {
 }
 
 /** Tailors a cause's generic advice to the project: uses the advice of a cited finding, or omits steps that the files already take. */
-export function withOwnFix(cause: Cause, formation: Formation | undefined): Cause {
+export function withProjectAdvice(cause: Cause, formation: Formation | undefined): Cause {
   const rules = [...cause.rules, ...(formation?.contradictions ?? []).map(({ rule }) => rule)];
   const [fix] = cause.evidence.flatMap(({ text, place, rule = rules.find((id) => text.endsWith(` (${id})`)) }) => {
     const message = text.replace(` (${rule})`, '');
-    const [, remedy] = splitProse(message, '. ');
+    const [, advice] = splitProse(message, '. ');
     // Advice such as "Remove it." needs its context, so use the whole message then.
-    return place && rule && remedy
-      ? `In ${code(place.path)}: ${remedy.includes('`') && !/\b(?:it|them)\b/.test(remedy) ? remedy : message}`
+    return place && rule && advice
+      ? `In ${code(place.path)}: ${advice.includes('`') && !/\b(?:it|them)\b/.test(advice) ? advice : message}`
       : [];
   });
   if (fix !== undefined) return isAboutFormation(cause.id) ? { ...cause, fix } : cause;
-  const [setting, done, rest] = advised[cause.id] ?? [];
+  const [setting, done, rest] = adviceIfAlreadySet[cause.id] ?? [];
   const places = (formation?.deployments ?? []).map((deployment) => {
     const fact = setting?.(deployment);
     return fact && fact.kind === 'known' ? fact.place : undefined;
@@ -178,7 +186,7 @@ export function withOwnFix(cause: Cause, formation: Formation | undefined): Caus
   return places[0] && places.every(Boolean) ? { ...cause, fix: `${rest} ${code(places[0].path)} already ${done}.` } : cause;
 }
 
-const at = (message: string, { path, line }: Pick<Location, 'path' | 'line'>): Observation => ({
+const observationAt = (message: string, { path, line }: Pick<Location, 'path' | 'line'>): Observation => ({
   text: mask(message),
   place: { path, line },
 });
@@ -192,13 +200,16 @@ export function findingsFor(cause: string, { findings, formation }: KnownProject
     );
   return findings
     .filter((finding) => rules.includes(finding.rule) && !isContradiction(finding))
-    .map((finding) => at(`${finding.message} (${finding.rule})`, finding));
+    .map((finding) => observationAt(`${finding.message} (${finding.rule})`, finding));
 }
 
 function contradictionsFor(matches: (causes: readonly string[]) => boolean, { formation }: KnownProject): readonly Observation[] {
   return (formation?.contradictions ?? [])
     .filter(({ id }) => matches(causesOfContradiction[id]))
-    .flatMap(({ message, rule, place, others }) => [at(`${message} (${rule})`, place), ...others.map((other) => at(other.message, other))]);
+    .flatMap(({ message, rule, place, others }) => [
+      observationAt(`${message} (${rule})`, place),
+      ...others.map((other) => observationAt(other.message, other)),
+    ]);
 }
 
 /** Reports discovery configured without distribution. `check` leaves this open, but a user who runs a diagnosis expects a cluster. */
@@ -208,7 +219,7 @@ function withoutDistribution(cause: string, { formation }: KnownProject): readon
     .filter(({ id }) => id === 'not-distributed')
     .flatMap(({ message, place, deployments: [index = 0] }) => {
       const discovery = formation.deployments[index]?.discovery.find(({ strategy }) => message.includes(`\`${strategy}\``));
-      return [at(message, place), ...(discovery ? [at('Discovery is configured here.', discovery.place)] : [])];
+      return [observationAt(message, place), ...(discovery ? [observationAt('Discovery is configured here.', discovery.place)] : [])];
     });
 }
 
@@ -220,7 +231,7 @@ function placeholdersIn({ formation }: KnownProject): Placeholders {
 }
 
 /** Promotes a cause that the files support or leave open, and demotes one that they contradict. A certain cause is never demoted. */
-export function weighed(suspect: Suspect, project: KnownProject): Suspect {
+export function rerankByProject(suspect: Suspect, project: KnownProject): Suspect {
   const { id, likelihood, order } = suspect;
   const { deployments = [], checks = [] } = project.formation ?? {};
   const shown = [
@@ -228,7 +239,7 @@ export function weighed(suspect: Suspect, project: KnownProject): Suspect {
     ...withoutDistribution(id, project),
     ...findingsFor(id, project),
   ];
-  const open = checks.filter((check) => causesOfCheck[check.id]?.includes(id)).map(({ message, place }) => at(message, place));
+  const open = checks.filter((check) => causesOfCheck[check.id]?.includes(id)).map(({ message, place }) => observationAt(message, place));
   const cited = {
     ...suspect,
     evidence: [...suspect.evidence, ...shown, ...open],
@@ -238,7 +249,7 @@ export function weighed(suspect: Suspect, project: KnownProject): Suspect {
   if (shown.length > 0 && isAboutFormation(id))
     return { ...cited, likelihood: likelihood === 'certain' ? likelihood : 'likely', order: order - 200 };
   if (shown.length + open.length > 0) return { ...cited, order: order - 100 };
-  const against = speaksAgainst[id];
+  const against = counterEvidenceByCause[id];
   const isUnlikely = likelihood !== 'certain' && against && deployments.length > 0 && deployments.every(against);
   return isUnlikely ? { ...cited, likelihood: 'possible', order: order + 100 } : cited;
 }
@@ -260,11 +271,11 @@ function obstaclesIn(project: KnownProject): readonly Suspect[] {
 }
 
 /** Reranks suspects using the project's files. If any concerns cluster formation, also adds the obstacles found in the files. */
-export function withProject(suspects: readonly Suspect[], project: KnownProject): readonly Suspect[] {
+export function withProjectEvidence(suspects: readonly Suspect[], project: KnownProject): readonly Suspect[] {
   const obstacles = suspects.some(({ id }) => isAboutFormation(id)) ? obstaclesIn(project) : [];
   const added = obstacles.filter(({ id }) => isAboutFormation(id) && !suspects.some((suspect) => suspect.id === id));
   return [
-    ...suspects.map((suspect) => weighed(suspect, project)),
+    ...suspects.map((suspect) => rerankByProject(suspect, project)),
     ...added.map((obstacle) => ({ ...obstacle, likelihood: 'likely' as const })),
   ];
 }
@@ -273,9 +284,9 @@ export function diagnoseProject(project: KnownProject): Diagnosis {
   const obstacles = [...obstaclesIn(project)].sort((a, b) => Number(b.likelihood === 'certain') - Number(a.likelihood === 'certain'));
   return {
     source: 'project',
-    checked: checkedInProject(project.formation ?? { deployments: [] }),
+    checked: projectCoverage(project.formation ?? { deployments: [] }),
     causes: obstacles.map(({ id, evidence, placeholders, likelihood }) =>
-      withOwnFix(causeOf(id, evidence, namesIn(project), placeholders, likelihood), project.formation),
+      withProjectAdvice(causeOf(id, evidence, namesIn(project), placeholders, likelihood), project.formation),
     ),
     unknown: (project.formation?.checks ?? [])
       .filter(({ id }) => id !== 'not-distributed')

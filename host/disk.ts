@@ -5,20 +5,20 @@ import { decodeText, type Encoding, encodeText } from '../core/text/encoding';
 import {
   type Entry,
   type FileSystem,
-  type Followed,
-  type Missing,
+  type MissingEntry,
   maxFileSize,
   type NotText,
-  type Source,
+  type ReadResult,
+  type ResolvedEntry,
   type SourceText,
-  type Unreadable,
+  type UnreadableEntry,
 } from '../core/workspace/files';
 
 /** A `FileSystem` whose methods are synchronous. */
 export interface Disk extends FileSystem {
-  list(directory: string): readonly Entry[] | Unreadable | Missing;
-  read(file: string): Source;
-  stat(place: string): Followed | undefined;
+  list(directory: string): readonly Entry[] | UnreadableEntry | MissingEntry;
+  read(file: string): ReadResult;
+  stat(place: string): ResolvedEntry | undefined;
 }
 
 export const disk: Disk = {
@@ -31,7 +31,7 @@ export const disk: Disk = {
         kind: entry.isSymbolicLink() ? 'link' : kindOf(entry),
       }));
     } catch (error) {
-      return failed(error);
+      return toReadFailure(error);
     }
   },
   read(file) {
@@ -42,7 +42,7 @@ export const disk: Disk = {
     try {
       const found = statSync(place, { throwIfNoEntry: false });
       // Only the native `realpath` returns the letter case stored on disk, which is the one that git reports.
-      return found && { kind: kindOf(found), real: slashed(realpathSync.native(place)) };
+      return found && { kind: kindOf(found), real: withForwardSlashes(realpathSync.native(place)) };
     } catch {
       return undefined;
     }
@@ -50,11 +50,11 @@ export const disk: Disk = {
 };
 
 /** Converts a native path to forward slashes. */
-export function slashed(path: string): string {
+export function withForwardSlashes(path: string): string {
   return process.platform === 'win32' ? path.replaceAll('\\', '/') : path;
 }
 
-const kindOf = (found: Dirent | Stats): Followed['kind'] => (found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other');
+const kindOf = (found: Dirent | Stats): ResolvedEntry['kind'] => (found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other');
 
 /** Decodes a file's bytes, or returns the reason why they are not usable as text. */
 export function decode(bytes: Buffer): SourceText | NotText {
@@ -76,7 +76,7 @@ function tooLarge(size: number, limit = maxFileSize): NotText {
  * Reads a consistent snapshot of a file, rejecting one above `limit` bytes. Reads only regular files: a project may contain links to
  * devices, which never end, and to pipes, which may block forever.
  */
-export function readRegularFile(file: string, limit = maxFileSize): Buffer | NotText | Unreadable | Missing {
+export function readRegularFile(file: string, limit = maxFileSize): Buffer | NotText | UnreadableEntry | MissingEntry {
   try {
     // Without the flag, which is undefined on Windows, opening a pipe waits for somebody to write to it.
     const descriptor = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -86,11 +86,11 @@ export function readRegularFile(file: string, limit = maxFileSize): Buffer | Not
       closeSync(descriptor);
     }
   } catch (error) {
-    return failed(error);
+    return toReadFailure(error);
   }
 }
 
-function readOpen(descriptor: number, limit: number): Buffer | NotText | Unreadable {
+function readOpen(descriptor: number, limit: number): Buffer | NotText | UnreadableEntry {
   let stat = fstatSync(descriptor);
   if (!stat.isFile()) return { kind: 'unreadable', reason: stat.isDirectory() ? 'is a directory' : 'not a regular file' };
   for (let attempt = 0; attempt < 3; attempt++) {
@@ -109,7 +109,7 @@ function readOpen(descriptor: number, limit: number): Buffer | NotText | Unreada
   return { kind: 'unreadable', reason: 'is being written to' };
 }
 
-function failed(error: unknown): Unreadable | Missing {
+function toReadFailure(error: unknown): UnreadableEntry | MissingEntry {
   return { kind: codeOf(error) === 'ENOENT' ? 'missing' : 'unreadable', reason: reasonOf(error) };
 }
 
@@ -117,7 +117,7 @@ function codeOf(error: unknown): string | undefined {
   return error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
 }
 
-const reasons: Readonly<Record<string, string>> = {
+const messagesByErrorCode: Readonly<Record<string, string>> = {
   ENOENT: 'does not exist',
   EACCES: 'permission denied',
   EPERM: 'permission denied',
@@ -130,5 +130,5 @@ const reasons: Readonly<Record<string, string>> = {
 
 /** Returns a readable message for a file system error. */
 export function reasonOf(error: unknown): string {
-  return reasons[codeOf(error) ?? ''] ?? (error instanceof Error ? error.message : String(error));
+  return messagesByErrorCode[codeOf(error) ?? ''] ?? (error instanceof Error ? error.message : String(error));
 }

@@ -8,7 +8,7 @@ export function isWithin(directory: string, candidate: string): boolean {
 }
 
 /** The directory and those above it, innermost first. */
-export function upwards(directory: string): string[] {
+export function selfAndAncestors(directory: string): string[] {
   const parent = path.dirname(directory);
-  return parent === directory ? [directory] : [directory, ...upwards(parent)];
+  return parent === directory ? [directory] : [directory, ...selfAndAncestors(parent)];
 }

@@ -1,7 +1,7 @@
 /** The nodes of one cluster among several: they have their own cookie, relay and scratch databases, and can restart. */
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import type { Copy } from './database/isolation';
+import type { DatabaseCopy } from './database/isolation';
 import { DatabaseLinks } from './database/links';
 import { scriptLabel } from './history/script';
 import type { Version } from './history/versions';
@@ -16,7 +16,7 @@ import type { WorkingCopy } from './nodes/working-copy';
 /** One version of the application. */
 export interface Release {
   readonly project: Project;
-  readonly databases: Copy;
+  readonly databases: DatabaseCopy;
 }
 
 export class NodeGroup {

@@ -5,16 +5,16 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { limits } from '../core/text/limits';
 import type { Database, Snapshot } from './database/database';
-import { type Connections, type Copy, type Isolation, isolateDatabases, type Template } from './database/isolation';
+import { type ConnectionUsage, type DatabaseCopy, type DatabaseTemplate, type Isolation, isolateDatabases } from './database/isolation';
 import { LabError } from './error';
 import { NodeGroup } from './group';
 import type { Environment } from './nodes/child';
 import { noticeClusterSize, setClusterSize } from './nodes/cluster-size';
 import { diskError } from './nodes/explain';
-import { Fence, plainBootTailMs } from './nodes/fence';
+import { bootGracePeriodMs, Fence } from './nodes/fence';
 import { introduce, LabNode, prepareVm } from './nodes/node';
 import { watchLeftOut } from './nodes/notices';
-import { buildPrevious, type Previous } from './nodes/previous/previous';
+import { buildPrevious, type PreviousVersion } from './nodes/previous/previous';
 import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
 import { event, request } from './nodes/protocol';
 import { Run } from './nodes/run';
@@ -23,7 +23,7 @@ import type { Vm } from './nodes/vm';
 import { WorkingCopy } from './nodes/working-copy';
 
 export { checkRef } from './nodes/previous/ref';
-export type { Previous };
+export type { PreviousVersion };
 
 export interface LabOptions {
   /** A directory of the Mix project. */
@@ -50,7 +50,7 @@ export interface LabOptions {
 }
 
 /** Settings that depend on which command opens the lab. */
-export interface LabUse {
+export interface LabMode {
   /** The default Mix environment, used unless `MIX_ENV` is set. */
   readonly mixEnv: string;
   /** The scratch databases are only templates, of which each `NodeGroup` gets a copy. `Lab.database` is then `undefined`. */
@@ -94,16 +94,16 @@ export const labelOf = (index: number) => String.fromCharCode(97 + (index % 26))
 export const nodeNameOf = (given: readonly string[], index: number, label = labelOf(index)): string =>
   given[index] ?? `${label}@${given[0]?.split('@')[1] ?? '127.0.0.1'}`;
 
-const paused = event<'loaded' | 'tested'>('mix_paused');
+const mixPaused = event<'loaded' | 'tested'>('mix_paused');
 const setArguments = request<{ arguments: readonly string[] }, null>('Mix.Tasks.Netsplit.Test', 'put_arguments');
 const isolate = request<{ applications: readonly string[]; root: string; cache: string }, null>('Netsplit.Node', 'isolate');
 
 /** Compiles the project and creates its scratch databases. Call `close` in a `finally`. */
-export function openLab(options: LabOptions, use: LabUse = { mixEnv: 'test', inGroups: false }): Promise<Lab> {
+export function openLab(options: LabOptions, use: LabMode = { mixEnv: 'test', inGroups: false }): Promise<Lab> {
   return open(options, use).catch((error) => Promise.reject(diskError(error)));
 }
 
-async function open(options: LabOptions, use: LabUse): Promise<Lab> {
+async function open(options: LabOptions, use: LabMode): Promise<Lab> {
   if (process.platform === 'win32') throw new LabError('the lab does not run on Windows. Run it in WSL.');
   const mixEnv = mixEnvOf(options.env, use.mixEnv);
   const root = findProjectRoot(options.cwd);
@@ -155,8 +155,8 @@ export class Lab {
   #isolation: Isolation | undefined;
   #booted = 0;
   readonly #twins: Lab[] = [];
-  readonly #previous = new Map<string, Promise<Previous>>();
-  readonly #formerDatabases = new Map<Previous, Isolation>();
+  readonly #previous = new Map<string, Promise<PreviousVersion>>();
+  readonly #formerDatabases = new Map<PreviousVersion, Isolation>();
   readonly #workingCopies: WorkingCopy[] = [];
   /** Resolves when all pending file copies for nodes have finished. */
   #copying: Promise<unknown> = Promise.resolve();
@@ -207,12 +207,12 @@ export class Lab {
   }
 
   /** `undefined` unless the lab was opened with `inGroups` and the project has an Ecto Repo. */
-  get template(): Template | undefined {
+  get template(): DatabaseTemplate | undefined {
     return this.isolation.template;
   }
 
   /** `undefined` without a database server. */
-  async connections(): Promise<Connections | undefined> {
+  async connections(): Promise<ConnectionUsage | undefined> {
     return this.isolation.connections?.();
   }
 
@@ -237,13 +237,13 @@ export class Lab {
   }
 
   /** Compiles the version at a git ref, and migrates scratch databases with it. */
-  previous(ref: string): Promise<Previous> {
+  previous(ref: string): Promise<PreviousVersion> {
     const previous = this.#previous.get(ref) ?? this.#openPrevious(ref).catch((error) => Promise.reject(diskError(error)));
     this.#previous.set(ref, previous);
     return previous;
   }
 
-  async #openPrevious(ref: string): Promise<Previous> {
+  async #openPrevious(ref: string): Promise<PreviousVersion> {
     const previous = await buildPrevious(this.run, this.project, ref);
     const isolation = await this.newDatabases(previous.project).catch((error) => {
       throw error instanceof LabError && !this.signal.aborted ? new LabError(`at \`${ref}\`, ${error.message}`) : error;
@@ -262,9 +262,9 @@ export class Lab {
    * Files for the `members` and for `later` extra nodes are copied up front, before the group's relay starts.
    * With `previous`, nodes of both versions can boot, and the databases start with the old version's schema.
    */
-  async openGroup(poolLimit: number, members: readonly string[], later = 0, previous?: Previous, fence?: Fence): Promise<NodeGroup> {
+  async openGroup(poolLimit: number, members: readonly string[], later = 0, previous?: PreviousVersion, fence?: Fence): Promise<NodeGroup> {
     const copies = await this.#copies(members.length + later, previous?.project);
-    const copyOf = async ({ template, guard }: Isolation, former?: Copy): Promise<Copy> =>
+    const copyOf = async ({ template, guard }: Isolation, former?: DatabaseCopy): Promise<DatabaseCopy> =>
       template?.copy(poolLimit, former) ?? {
         guard,
         routes: [],
@@ -348,7 +348,7 @@ export class Lab {
   /** Closes the fence, after a grace period for clients that connect late. Call it after the application's first start. */
   async closeFence(): Promise<void> {
     if (!this.fence || this.fence.isClosed) return;
-    await delay(plainBootTailMs);
+    await delay(bootGracePeriodMs);
     await this.fence.close();
   }
 
@@ -392,7 +392,7 @@ export class Lab {
       await (chosen ? vm.call(setArguments, { arguments: chosen }) : vm.stop());
     };
     const status = await new Promise<number | null>((resolve, reject) => {
-      vm.on(paused, async (stage) => {
+      vm.on(mixPaused, async (stage) => {
         try {
           await (stage === 'loaded' ? prepare() : afterTests?.(vm));
           // The VM may exit before it replies.

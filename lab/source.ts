@@ -12,12 +12,12 @@ export function clause(keyword: string, source: string | undefined, name?: strin
   // Use the one-line form only for a simple remote call: other code may parse differently as an argument without parentheses.
   if (/^(?:[A-Z][\w.]*|:\w+)\.\w+[?!]?\([^\n;#()]*\)$/.test(text)) return [`  ${head}${name === undefined ? '' : ','} ${text}`];
   // Indentation would change a string that spans lines, unless it is a heredoc.
-  const lines = text.replace(heredoc, '""').split('\n');
+  const lines = text.replace(heredocPattern, '""').split('\n');
   const indented = lines.every(closesItsQuotes) ? text.replace(/(?<=^|\n)(?!\n)/g, '    ') : `    ${text}`;
   return [`  ${head} do`, indented, '  end'];
 }
 
 /** Matches a heredoc that closes in the first column and has no multi-line interpolation. */
-const heredoc = /(?:~S)?"""\n(?:(?![^\n]*(?:"""|#\{[^}\n]*\n))[^\n]*\n)*"""/g;
+const heredocPattern = /(?:~S)?"""\n(?:(?![^\n]*(?:"""|#\{[^}\n]*\n))[^\n]*\n)*"""/g;
 
 const closesItsQuotes = (line: string): boolean => !/["'~]/.test(line.replace(/"(?:[^"\\#]|\\.)*"|~[DTNU]\[[^[\]]*\]/g, ''));

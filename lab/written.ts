@@ -5,12 +5,12 @@ import { decodeText } from '../core/text/encoding';
 import { amountOf, limits } from '../core/text/limits';
 import { LabError } from './error';
 import { entriesOf } from './nodes/directories';
-import { resolved } from './nodes/paths';
+import { resolveSymlinks } from './nodes/paths';
 import { appsPathOf } from './nodes/project';
 
 type Kind = 'race' | 'drill';
 
-const documents: Readonly<Record<Kind, string>> = { race: 'docs/lab.md', drill: 'docs/drill.md' };
+const docPageByKind: Readonly<Record<Kind, string>> = { race: 'docs/lab.md', drill: 'docs/drill.md' };
 
 /** An absolute file path, with an optional line that selects one race or drill in it. */
 export interface FileArgument {
@@ -19,14 +19,14 @@ export interface FileArgument {
 }
 
 /** Code in a file. `quoted` is its syntax tree as the agent encoded it. */
-export interface Text {
+export interface ParsedSource {
   readonly text: string;
   readonly quoted: string;
   readonly line: number;
 }
 
-export type Parsed<Block> =
-  | { readonly prelude: Text; readonly blocks: readonly Block[] }
+export type ParseResult<Block> =
+  | { readonly prelude: ParsedSource; readonly blocks: readonly Block[] }
   | { readonly error: string; readonly line: number };
 
 /** Called for a file that looks like a race or drill file but has the wrong extension. */
@@ -45,7 +45,7 @@ export function findFiles(kind: Kind, root: string, onMisnamed?: OnMisnamed): re
 /** Finds the race or drill files in a directory, recursively unless it is the root of a Mix project. */
 export function filesIn(kind: Kind, directory: string, onMisnamed?: OnMisnamed): readonly string[] {
   const isProject = existsSync(path.join(directory, 'mix.exs'));
-  const files = isProject ? visibleIn(directory) : filesBelow(directory, new Set());
+  const files = isProject ? nonHiddenEntries(directory) : filesBelow(directory, new Set());
   if (!isProject) for (const file of files.filter(isMisnamed)) onMisnamed?.(file);
   return files.filter((file) => file.endsWith(`.${kind}.exs`));
 }
@@ -53,7 +53,7 @@ export function filesIn(kind: Kind, directory: string, onMisnamed?: OnMisnamed):
 const isMisnamed = (file: string): boolean =>
   /\.(?:exs|(?:race|drill)(?:\.ex)?)$/i.test(file) && !/(?:\.race|\.drill|_test|\/test_helper|\/mix)\.exs$/.test(file);
 
-function visibleIn(directory: string): readonly string[] {
+function nonHiddenEntries(directory: string): readonly string[] {
   try {
     // Editors and macOS leave hidden files with the same ending, such as `.#a.race.exs` and `._a.race.exs`.
     const names = readdirSync(directory).filter((name) => !name.startsWith('.'));
@@ -67,11 +67,11 @@ function visibleIn(directory: string): readonly string[] {
 
 /** Follows links, and enters each directory once. */
 function filesBelow(directory: string, seen: Set<string>): readonly string[] {
-  const real = resolved(directory);
+  const real = resolveSymlinks(directory);
   if (seen.has(real)) return [];
   seen.add(real);
   const fetched = ['node_modules', ...(existsSync(path.join(directory, 'mix.exs')) ? ['deps', '_build'] : [])];
-  return visibleIn(directory).flatMap((file) => {
+  return nonHiddenEntries(directory).flatMap((file) => {
     // List a directory named like a race or drill file too: reading it later gives a clear error.
     if (/\.(?:race|drill)\.exs$/.test(file) || !existsSync(`${file}/`)) return [file];
     return fetched.includes(path.basename(file)) ? [] : filesBelow(file, seen);
@@ -93,13 +93,13 @@ function contentOf(kind: Kind, file: string, shown: string): Buffer {
 }
 
 /** Parses a race or drill file, and returns the blocks that the argument selects. `shown` is the file's path relative to `root`. */
-export async function readWritten<Block extends { readonly name: string; readonly line: number }>(
+export async function readScenarioFile<Block extends { readonly name: string; readonly line: number }>(
   kind: Kind,
   root: string,
   { file, line }: FileArgument,
-  parse: (text: string) => Promise<Parsed<Block>>,
-): Promise<{ shown: string; prelude: Text; blocks: readonly Block[] }> {
-  const shown = path.relative(root, resolved(file));
+  parse: (text: string) => Promise<ParseResult<Block>>,
+): Promise<{ shown: string; prelude: ParsedSource; blocks: readonly Block[] }> {
+  const shown = path.relative(root, resolveSymlinks(file));
   const decoded = decodeText(contentOf(kind, file, shown));
   if ('reason' in decoded) throw new LabError(`${shown} cannot be read: it is ${decoded.reason}. Save it as UTF-8.`);
   // Elixir takes LF and CRLF, but not CR alone.
@@ -112,7 +112,7 @@ export async function readWritten<Block extends { readonly name: string; readonl
   const blocks = line === undefined ? parsed.blocks : parsed.blocks.filter((block) => block.line <= line).slice(-1);
   if (blocks.length === 0)
     throw new LabError(
-      `${shown} has no \`${kind} "NAME" do … end\`${line === undefined ? '' : ` at line ${line}`}. See ${documents[kind]}.`,
+      `${shown} has no \`${kind} "NAME" do … end\`${line === undefined ? '' : ` at line ${line}`}. See ${docPageByKind[kind]}.`,
     );
   return { shown, prelude: parsed.prelude, blocks };
 }

@@ -4,20 +4,20 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createExtractor } from '../core/elixir/extract';
 import { pageOf } from '../core/lint/pages/index';
 import { rules } from '../core/rules/index';
-import { counted } from '../core/text/words';
+import { countWithNoun } from '../core/text/words';
 import { defectsOf, editsOf } from '../test/support/harness';
 import { casesOf, withEdits } from '../test/support/rule-cases';
 
 const isUpdating = process.argv.includes('--update');
 const ids = process.argv.slice(2).filter((argument) => argument !== '--update');
-const chosen = ids.map(
+const selectedRules = ids.map(
   (id) => rules.find((rule) => rule.id === id) ?? stop(`There is no rule \`${id}\`. docs/rules/README.md lists them.`),
 );
 if (ids.length === 0 && !isUpdating) stop('Usage: npm run cases -- RULE… [--update]');
 
 const extract = await createExtractor();
-for (const rule of ids.length > 0 ? chosen : rules) {
-  const written = readable(() => casesOf(rule));
+for (const rule of ids.length > 0 ? selectedRules : rules) {
+  const written = readOrExit(() => casesOf(rule));
   for (const file of new Set(isUpdating ? written.map((one) => one.file) : [])) {
     const before = readFileSync(file, 'utf8');
     const own = written.filter((one) => one.file === file);
@@ -29,11 +29,13 @@ for (const rule of ids.length > 0 ? chosen : rules) {
   const cases = casesOf(rule);
   const defects = defectsOf(rule, pageOf(rule), cases, rules, extract);
   for (const defect of defects) console.log(`${defect}\n`);
-  console.log(`${rule.id}: ${counted(cases.length, 'case')}, ${defects.length === 0 ? 'all right' : counted(defects.length, 'failure')}`);
+  console.log(
+    `${rule.id}: ${countWithNoun(cases.length, 'case')}, ${defects.length === 0 ? 'all right' : countWithNoun(defects.length, 'failure')}`,
+  );
   if (defects.length > 0) process.exitCode = 1;
 }
 
-function readable<Result>(read: () => Result): Result {
+function readOrExit<Result>(read: () => Result): Result {
   try {
     return read();
   } catch (error) {

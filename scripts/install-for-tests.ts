@@ -12,11 +12,11 @@ import * as sqlite from '../test/support/machine/sqlite';
 import { installRa, raMissing } from '../test/support/ra';
 import { installRecentElixir, recentElixirMissing } from '../test/support/recent-elixir';
 
-const canRunEditor = !editor.unsupported();
+const canRunEditor = !editor.unsupportedReason();
 const isDebian = existsSync('/etc/debian_version');
 const canInstall = isDebian && process.getuid?.() === 0;
 
-const absent = [
+const missingTools = [
   {
     reason: elixir.elixirMissing(),
     packages: elixir.debianPackages,
@@ -50,49 +50,49 @@ const absent = [
   },
 ].filter(({ reason }) => reason);
 
-let updated: Promise<void> | undefined;
+let aptUpdate: Promise<void> | undefined;
 
 /** Runs `apt-get update` at most once. */
-const updateLists = (): Promise<void> => (updated ??= install('apt-get', '-q', '-o', 'Acquire::Languages=none', 'update'));
+const updateAptLists = (): Promise<void> => (aptUpdate ??= install('apt-get', '-q', '-o', 'Acquire::Languages=none', 'update'));
 
 async function debianPackages(): Promise<void> {
-  if (absent.length === 0) return;
-  if (!canInstall) return console.log(absent.map(({ advice }) => advice).join('\n'));
-  const packages = absent.flatMap((each) => each.packages);
-  console.log(`Installing ${packages.join(', ')}: ${[...new Set(absent.map(({ reason }) => reason))].join(', and ')}.`);
-  await updateLists();
+  if (missingTools.length === 0) return;
+  if (!canInstall) return console.log(missingTools.map(({ advice }) => advice).join('\n'));
+  const packages = missingTools.flatMap((each) => each.packages);
+  console.log(`Installing ${packages.join(', ')}: ${[...new Set(missingTools.map(({ reason }) => reason))].join(', and ')}.`);
+  await updateAptLists();
   // `--force-unsafe-io` stops dpkg from syncing the disk after each file.
   await install('apt-get', '-q', 'install', '-y', '--no-install-recommends', '-o', 'Dpkg::Options::=--force-unsafe-io', ...packages);
 }
 
-async function ra(): Promise<void> {
+async function ensureRa(): Promise<void> {
   if (!isDebian || !raMissing()) return;
   console.log('Downloading :ra, which generated code is run on.');
-  if (updated) await updated.then(installRa);
-  else await installRa().catch((error) => (canInstall ? updateLists().then(installRa) : Promise.reject(error)));
+  if (aptUpdate) await aptUpdate.then(installRa);
+  else await installRa().catch((error) => (canInstall ? updateAptLists().then(installRa) : Promise.reject(error)));
 }
 
-async function recentElixir(): Promise<void> {
+async function ensureRecentElixir(): Promise<void> {
   if (!recentElixirMissing()) return;
   console.log('Installing a recent Elixir from conda-forge, which the lab is tested on.');
   await installRecentElixir();
 }
 
-async function actionlint(): Promise<void> {
+async function ensureActionlint(): Promise<void> {
   if (!actionlintMissing()) return;
   console.log('Installing actionlint and ShellCheck from conda-forge, which check the workflows.');
   await installActionlint();
 }
 
-const elixirInstalled = recentElixir();
+const elixirInstalled = ensureRecentElixir();
 
 const steps = {
   "Debian's packages": debianPackages(),
-  ':ra': ra(),
+  ':ra': ensureRa(),
   "VS Code's server": canRunEditor ? editor.install() : Promise.resolve(),
   'A recent Elixir': elixirInstalled,
   // Two runs of micromamba would compete for the lock of its cache.
-  actionlint: elixirInstalled.then(actionlint, actionlint),
+  actionlint: elixirInstalled.then(ensureActionlint, ensureActionlint),
 };
 
 await Promise.all(

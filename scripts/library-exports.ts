@@ -32,9 +32,9 @@ const rows = installed.folders.flatMap(beamFiles).flatMap((file) => {
 });
 if (rows.length === 0) stop('None of the modules is there.');
 
-const [, ...before] = existsSync(table) ? readFileSync(table, 'utf8').trimEnd().split('\n') : [];
-const kept = before.filter((row) => !row.startsWith(`${library}\t${installed.version}\t`));
-const sorted = [...new Set([...kept, ...rows])].sort(new Intl.Collator('en', { numeric: true }).compare);
+const [, ...existingRows] = existsSync(table) ? readFileSync(table, 'utf8').trimEnd().split('\n') : [];
+const keptRows = existingRows.filter((row) => !row.startsWith(`${library}\t${installed.version}\t`));
+const sorted = [...new Set([...keptRows, ...rows])].sort(new Intl.Collator('en', { numeric: true }).compare);
 writeFileSync(table, `${[header, ...sorted].join('\n')}\n`);
 console.log(`${rows.length} functions of ${library} ${installed.version}`);
 

@@ -18,13 +18,13 @@ const page = `docs/rules/${id}.md`;
 if (existsSync(path.join(root, page))) stop(`The id is taken: ${page} is there already.`);
 
 const isLab = /^(?:race|drill)-/.test(id);
-const next = isLab ? beginLabRule() : beginRule();
+const nextSteps = isLab ? scaffoldLabRule() : scaffoldRule();
 writeFileSync(path.join(root, page), pageTemplate());
 process.exitCode = spawnSync(process.execPath, ['scripts/run.mjs', 'scripts/generate.ts'], { cwd: root, stdio: 'inherit' }).status ?? 1;
-console.log(`\n${next}\n\ndocs/contributing/README.md has the remaining steps.`);
+console.log(`\n${nextSteps}\n\ndocs/contributing/README.md has the remaining steps.`);
 
 /** Writes the rule's source and test cases. Returns instructions for the next steps. */
-function beginRule(): string {
+function scaffoldRule(): string {
   const families = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
   if (process.argv.length < 4 && !families.includes(family)) stop(`Name the family: ${families.join(', ')}, or a new one. ${usage}`);
   const [logic, cases] = [`core/rules/${family}/${id}.ts`, `test/rules/${id}.md`];
@@ -41,7 +41,7 @@ function beginRule(): string {
 }
 
 /** Adds the rule to the list of lab rules, and returns instructions. It needs no source file, because an oracle reports it. */
-function beginLabRule(): string {
+function scaffoldLabRule(): string {
   const list = 'core/lint/lab-rules.ts';
   const text = readFileSync(path.join(root, list), 'utf8');
   const ofCommand = [...text.matchAll(new RegExp(`^ {2}\\{\\n {4}id: '(${id.split('-')[0]}-[^']+)',\\n[^]*?^ {2}\\},\\n`, 'gm'))];

@@ -21,9 +21,9 @@ await buildProducts();
 console.log(`${file}  ${megabytes(await packageExtension(path.resolve(file)))}`);
 writeMixPackage(root, folder);
 console.log(`${folder}/  a Mix dependency`);
-const obstacle = writeMixArchive(folder, path.resolve(archive));
+const skipReason = writeMixArchive(folder, path.resolve(archive));
 console.log(
-  obstacle
-    ? `${archive} is left out: ${obstacle}.`
+  skipReason
+    ? `${archive} is left out: ${skipReason}.`
     : `${archive}  ${megabytes(statSync(archive).size)}, for OTP ${oldestTargetOtp()} or later`,
 );

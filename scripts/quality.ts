@@ -4,7 +4,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { parentPort, Worker } from 'node:worker_threads';
-import { counted } from '../core/text/words';
+import { countWithNoun } from '../core/text/words';
 import { corpusFolder } from './generated/corpus';
 import { compare } from './quality/compare';
 import { measure } from './quality/measure';
@@ -98,9 +98,9 @@ async function main(): Promise<number> {
   const { regressions, newWarnings, disagreements, summary } = compare(entries, score, labels);
   console.log([...(verbose ? disagreements : []), ...newWarnings, ...regressions, ...summary].join('\n'));
   const skipped = absent.flatMap((each) => each.labels).length;
-  if (skipped > 0) console.log(`Skipped ${counted(skipped, 'label')} in repositories that are neither checked out nor in the score.`);
+  if (skipped > 0) console.log(`Skipped ${countWithNoun(skipped, 'label')} in repositories that are neither checked out nor in the score.`);
   if (update) writeScore(tables, [...score.filter(({ repository }) => !measured.has(repository)), ...entries]);
-  const counts = `${counted(regressions.length, 'regression')}, ${counted(newWarnings.length, 'new warning')}`;
+  const counts = `${countWithNoun(regressions.length, 'regression')}, ${countWithNoun(newWarnings.length, 'new warning')}`;
   console.log(`${counts} in ${measured.size} of ${present.length} repositories.${update ? ' The score is updated.' : ''}`);
   return measured.size < present.length || (regressions.length > 0 && !update) ? 1 : 0;
 }

@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { root } from './root';
 
-const asked = process.argv.slice(2);
-const paths = asked.length > 0 ? asked : ['examples/inventory'];
+const requestedPaths = process.argv.slice(2);
+const paths = requestedPaths.length > 0 ? requestedPaths : ['examples/inventory'];
 const cli = path.join(root, 'dist/cli.js');
 const { status, error } = spawnSync(process.execPath, [cli, 'check', '--format', 'pretty', ...paths], { stdio: 'inherit' });
 if (error) throw error;
 // The example has deliberate bugs, so its findings do not fail the script.
-process.exitCode = asked.length === 0 && status === 1 ? 0 : (status ?? 2);
+process.exitCode = requestedPaths.length === 0 && status === 1 ? 0 : (status ?? 2);

@@ -19,9 +19,9 @@ interface TestFile {
   readonly suite: Suite;
 }
 
-const all = process.argv.includes('--all');
-const rest = process.argv.includes('--rest');
-const hex = process.argv.includes('--hex');
+const runsAllSuites = process.argv.includes('--all');
+const skipsQuickTests = process.argv.includes('--rest');
+const runsHexSuite = process.argv.includes('--hex');
 const options = process.argv.slice(2).filter((argument) => argument.startsWith('-') && !['--all', '--rest', '--hex'].includes(argument));
 const filters = process.argv
   .slice(2)
@@ -30,9 +30,9 @@ const filters = process.argv
 
 const cores = availableParallelism();
 
-const chosen = choose();
+const selectedFiles = selectTestFiles();
 const env = await build();
-const [nodeOnly, withTools] = [chosen.filter(({ suite }) => !suite.missing), chosen.filter(({ suite }) => suite.missing)];
+const [nodeOnly, withTools] = [selectedFiles.filter(({ suite }) => !suite.missing), selectedFiles.filter(({ suite }) => suite.missing)];
 const outcomes = [...(nodeOnly.length > 0 ? [await runNodeOnly(nodeOnly)] : []), ...(await runWithTools(withTools))];
 if (outcomes.length > 1) {
   console.log('\nAll suites together:');
@@ -41,10 +41,10 @@ if (outcomes.length > 1) {
 }
 if (outcomes.some(({ hasPassed }) => !hasPassed)) process.exitCode = 1;
 
-function choose(): readonly TestFile[] {
+function selectTestFiles(): readonly TestFile[] {
   const stale = longFiles.find((file) => !existsSync(path.join(root, file)));
   if (stale) stop(`${stale} does not exist. Update longFiles in scripts/testing/suites.ts.`);
-  const asked = hex ? [hexSuite] : suites;
+  const asked = runsHexSuite ? [hexSuite] : suites;
   let hasSkipped = false;
   const files = asked.flatMap((suite) => {
     const matching = filesOf(suite).filter((file) => isAskedFor({ file, suite }));
@@ -62,15 +62,15 @@ function choose(): readonly TestFile[] {
 function isAskedFor({ file, suite }: TestFile): boolean {
   if (filters.length > 0 && !filters.some((filter) => file.includes(filter))) return false;
   const isQuick = !suite.missing && !longFiles.includes(file);
-  return isQuick ? !rest : all || hex || filters.length > 0;
+  return isQuick ? !skipsQuickTests : runsAllSuites || runsHexSuite || filters.length > 0;
 }
 
 /** Builds what the selected suites need. Returns the environment variables for the tests. */
 async function build(): Promise<NodeJS.ProcessEnv> {
-  const needs = new Set(chosen.map(({ suite }) => suite.needs));
+  const needs = new Set(selectedFiles.map(({ suite }) => suite.needs));
   if (needs.has('product') || needs.has('extension')) await buildProducts();
   if (needs.has('extension')) await Promise.all([packageExtension(path.join(root, 'out/netsplit.vsix')), buildEditorTests()]);
-  await buildTests(chosen.map(({ file }) => file));
+  await buildTests(selectedFiles.map(({ file }) => file));
   // Share one bytecode cache: many tests start with an empty cache, and each would otherwise recompile.
   return { NETSPLIT_BYTECODE_DIR: path.join(root, 'out/bytecode'), ...(filters.length === 0 && { NETSPLIT_TEST_BYTECODE: 'true' }) };
 }

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import esbuild, { type BuildContext, type BuildFailure } from 'esbuild';
-import { everywhere } from './bundling/options';
+import { universalOptions } from './bundling/options';
 import { clearPluginCache } from './bundling/plugins';
 import { bundles } from './bundling/products';
 import { stampOfSources } from './bundling/stamp';
@@ -20,7 +20,7 @@ const contexts = await Promise.all(
     .filter(({ outfile }) => extensionBundles.includes(outfile))
     .map(({ entry, outfile, browserEntry }) =>
       esbuild.context({
-        ...everywhere,
+        ...universalOptions,
         format: browserEntry ? 'iife' : 'cjs',
         external: ['vscode'],
         supported: { 'dynamic-import': false },

@@ -1,12 +1,12 @@
 /** Registers the `netsplit mcp` server with VS Code, which starts it when a chat needs its tools. */
 import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, workspace } from 'vscode';
 
-const allowRun = 'netsplit.mcp.allowRun';
+const allowRunSetting = 'netsplit.mcp.allowRun';
 
 /** Only the user's own settings count, never those of a workspace. */
-const mayRun = (): boolean => workspace.isTrusted && workspace.getConfiguration().inspect(allowRun)?.globalValue === true;
+const mayRun = (): boolean => workspace.isTrusted && workspace.getConfiguration().inspect(allowRunSetting)?.globalValue === true;
 
-export function provideTools({ extension, extensionUri }: ExtensionContext): Disposable {
+export function registerMcpProvider({ extension, extensionUri }: ExtensionContext): Disposable {
   // Other editors that run VS Code extensions may lack this API.
   if (typeof lm?.registerMcpServerDefinitionProvider !== 'function') return new Disposable(() => undefined);
   const server = Uri.joinPath(extensionUri, 'dist', 'server.js').fsPath;
@@ -15,7 +15,7 @@ export function provideTools({ extension, extensionUri }: ExtensionContext): Dis
       Disposable.from(
         workspace.onDidChangeWorkspaceFolders(() => listener()),
         workspace.onDidGrantWorkspaceTrust(() => listener()),
-        workspace.onDidChangeConfiguration((change) => change.affectsConfiguration(allowRun) && listener()),
+        workspace.onDidChangeConfiguration((change) => change.affectsConfiguration(allowRunSetting) && listener()),
       ),
     provideMcpServerDefinitions() {
       const folders = (workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');

@@ -26,11 +26,11 @@ import {
 import { type BaselineParams, caveatCommand, explainCommand } from '../../core/workspace/protocol';
 import { investigateActions } from './chat/investigate';
 import { ruleOf } from './chat/subjects';
-import type { Confirmed, ConfirmedFinding } from './confirmed';
+import type { ConfirmedFinding, ConfirmedFindingFilter } from './confirmed';
 import { previewEdit } from './refactor-preview';
 
 export const codeActionsOf =
-  (clientOf: () => BaseLanguageClient, confirmed: Confirmed): NonNullable<Middleware['provideCodeActions']> =>
+  (clientOf: () => BaseLanguageClient, confirmed: ConfirmedFindingFilter): NonNullable<Middleware['provideCodeActions']> =>
   async (document, range, context, token) => {
     const client = clientOf();
     const convert = client.code2ProtocolConverter;
@@ -65,7 +65,7 @@ export const codeActionsOf =
     for (const action of more.size > 0 ? own : []) more.delete(keyOf(action));
     const actions = await Promise.all([...more.values(), ...own].map((action) => asCodeAction(client, action)));
     const hasFix = (diagnostic: Diagnostic): boolean =>
-      (diagnostic.source === 'netsplit race' ? behind.flat() : own.filter((action) => isEditFor(diagnostic, action))).some(isComplete);
+      (diagnostic.source === 'netsplit race' ? behind.flat() : own.filter((action) => isEditFor(diagnostic, action))).some(isCompleteEdit);
     const unfixed = wantsFixes ? context.diagnostics.filter((diagnostic) => !hasFix(diagnostic)) : [];
     const firstDisabling = actions.findIndex(({ title }) => title.startsWith('Disable '));
     actions.splice(firstDisabling < 0 ? actions.length : firstDisabling, 0, ...investigateActions(document.uri, unfixed));
@@ -76,7 +76,7 @@ const isEditFor = (diagnostic: Diagnostic, action: SentAction): boolean =>
   isFixOf(ruleOf(diagnostic), action) && (action.diagnostics ?? []).some(({ range }) => range.start.line === diagnostic.range.start.line);
 
 /** False for an edit with placeholders that the user must fill in. */
-const isComplete = ({ title }: SentAction): boolean => !title.includes('(fill in)');
+const isCompleteEdit = ({ title }: SentAction): boolean => !title.includes('(fill in)');
 
 export const isAction = (sent: SentAction | Command): sent is SentAction => !Command.is(sent);
 
@@ -91,7 +91,7 @@ const previewCommand = '_netsplit.previewEdit';
  */
 export function asCodeAction(client: BaseLanguageClient, sent: SentAction): Promise<CodeAction> {
   const { edit, ...rest } = sent;
-  if (!edit?.changeAnnotations) return withEdit(client, sent);
+  if (!edit?.changeAnnotations) return convertActionWithEdit(client, sent);
   return client.protocol2CodeConverter.asCodeAction({ ...rest, command: Command.create(sent.title, previewCommand, sent) });
 }
 
@@ -100,7 +100,7 @@ export function registerPreview(client: BaseLanguageClient): Disposable {
     const documentChanges = sent.edit?.documentChanges ?? [];
     const files = documentChanges.filter(TextDocumentEdit.is);
     const first = files.find(hasSnippets) ?? files[0];
-    const { edit, command } = await withEdit(client, { ...sent, edit: { documentChanges } });
+    const { edit, command } = await convertActionWithEdit(client, { ...sent, edit: { documentChanges } });
     if (!edit || !first || !client.validateWorkspaceEdit({ documentChanges }))
       return void window.showErrorMessage('The fix was not applied: the file has changed.');
     if (command) await commands.executeCommand(command.command);
@@ -108,7 +108,7 @@ export function registerPreview(client: BaseLanguageClient): Disposable {
   });
 }
 
-async function withEdit(client: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
+async function convertActionWithEdit(client: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
   const convert = client.protocol2CodeConverter;
   const sent = given.edit && given.command ? { ...given, command: withoutArguments(withRule(given.command, given)) } : given;
   const changes = sent.edit?.documentChanges ?? [];
@@ -136,7 +136,7 @@ function withRule(command: Command, { diagnostics }: SentAction): Command {
 }
 
 /** Shows a caveat with a button, without which VS Code cuts a message off after one line. */
-export const showCaveatWhole: NonNullable<Middleware['executeCommand']> = (command, given, next) => {
+export const showFullCaveat: NonNullable<Middleware['executeCommand']> = (command, given, next) => {
   const [caveat, rule] = given;
   if (command !== caveatCommand || typeof caveat !== 'string') return next(command, given);
   void window.showInformationMessage(caveat, 'Explain the Rule').then((choice) => choice && commands.executeCommand(explainCommand, rule));

@@ -2,7 +2,7 @@
 import { Uri, window, workspace } from 'vscode';
 import { chooseFolder, exists } from './folders';
 
-const initial = `// Netsplit configuration for this folder and its subfolders.
+const initialConfiguration = `// Netsplit configuration for this folder and its subfolders.
 {
   // Severity of a rule: "error", "warning", "info", "hint" or "off".
   "rules": {},
@@ -24,6 +24,6 @@ export async function createConfiguration(): Promise<void> {
   const folder = await chooseFolder('Folder for .netsplit.json', 'Open a folder first. .netsplit.json is created there.');
   if (!folder) return;
   const file = Uri.joinPath(folder.uri, '.netsplit.json');
-  if (!(await exists(file))) await workspace.fs.writeFile(file, new TextEncoder().encode(initial));
+  if (!(await exists(file))) await workspace.fs.writeFile(file, new TextEncoder().encode(initialConfiguration));
   await window.showTextDocument(file);
 }

@@ -11,7 +11,7 @@ export interface ConfirmedFinding {
   readonly by: { readonly uri: Uri; readonly range: Range };
 }
 
-export interface Confirmed {
+export interface ConfirmedFindingFilter {
   /** Gives the language client diagnostic collections that filter out the hidden findings. */
   readonly collections: NonNullable<LanguageClientOptions['diagnosticCollectionProvider']>;
   /** Hides these findings, and shows all others again. */
@@ -25,7 +25,7 @@ export interface Confirmed {
   behind(uri: Uri, range: Range): readonly ConfirmedFinding[];
 }
 
-export function createConfirmed(): Confirmed {
+export function createConfirmedFindingFilter(): ConfirmedFindingFilter {
   let confirmed: readonly ConfirmedFinding[] = [];
   /** The server's unfiltered diagnostics, by file URI. */
   const reported = new Map<string, readonly Diagnostic[]>();

@@ -3,39 +3,39 @@ import { commands, window } from 'vscode';
 import { CloseAction, ErrorAction, type ErrorHandler } from 'vscode-languageclient';
 
 /** After this many crashes within `crashWindowMs`, the server is not restarted. */
-const most = 5;
-const period = 3 * 60 * 1000;
+const maxCrashes = 5;
+const crashWindowMs = 3 * 60 * 1000;
 
-export interface Crashes extends ErrorHandler {
+export interface CrashHandler extends ErrorHandler {
   /** Resets the crash count, for a manual restart. */
   forget(): void;
   /** Whether the server has crashed since the last reset. This handler then does the restarting and reporting. */
-  hasEnded(): boolean;
+  hasCrashed(): boolean;
 }
 
-export function createCrashes(): Crashes {
+export function createCrashHandler(): CrashHandler {
   let ends: readonly number[] = [];
   return {
     forget: () => {
       ends = [];
     },
-    hasEnded: () => ends.length > 0,
+    hasCrashed: () => ends.length > 0,
     // A write error means that the connection is about to close, which `closed` handles.
     error: () => ({ action: ErrorAction.Continue, handled: true }),
     closed() {
       const now = performance.now();
-      ends = [...ends.filter((end) => now - end < period), now];
-      if (ends.length < most) {
+      ends = [...ends.filter((end) => now - end < crashWindowMs), now];
+      if (ends.length < maxCrashes) {
         return { action: CloseAction.Restart, handled: true, message: 'The server stopped unexpectedly. Restarting it.' };
       }
-      void offerLog(`The Netsplit server stopped ${most} times in 3 minutes and is not restarted. See the log for details.`);
-      return { action: CloseAction.DoNotRestart, handled: true, message: `The server stopped ${most} times in 3 minutes.` };
+      void showServerError(`The Netsplit server stopped ${maxCrashes} times in 3 minutes and is not restarted. See the log for details.`);
+      return { action: CloseAction.DoNotRestart, handled: true, message: `The server stopped ${maxCrashes} times in 3 minutes.` };
     },
   };
 }
 
 /** Shows an error with the buttons "Show Log" and "Restart Server". */
-export async function offerLog(message: string): Promise<void> {
+export async function showServerError(message: string): Promise<void> {
   const log = 'Show Log';
   const restart = 'Restart Server';
   const chosen = await window.showErrorMessage(message, log, restart);

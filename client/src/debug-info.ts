@@ -2,7 +2,7 @@
 import { type ExtensionContext, env, extensions, languages, UIKind, version, window, workspace } from 'vscode';
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
 
-const neighbours = [
+const otherElixirExtensions = [
   'jakebecker.elixir-ls',
   'expert-lsp.expert',
   'lexical-lsp.lexical',
@@ -26,7 +26,7 @@ export async function copyDebugInfo(context: ExtensionContext, client: BaseLangu
     `folders: ${(workspace.workspaceFolders ?? []).map(({ uri }) => uri.scheme).join(', ') || 'none'}`,
     `settings: ${settings}`,
     `findings: ${found.reduce((sum, count) => sum + count, 0)} in ${found.length} files`,
-    `other Elixir extensions: ${neighbours.filter((id) => extensions.getExtension(id)).join(', ') || 'none'}`,
+    `other Elixir extensions: ${otherElixirExtensions.filter((id) => extensions.getExtension(id)).join(', ') || 'none'}`,
   ];
   await env.clipboard.writeText(`${lines.map((line) => `- ${line}`).join('\n')}\n`);
   void window.showInformationMessage('Debug information copied to the clipboard.');

@@ -10,8 +10,8 @@ import type { Scenario } from '../../design/simulate/types';
 import { createOutbox, isAcknowledgement } from '../webview/delivery';
 import { isRecord, isToExtension, type ToExtension, type ToPage } from '../webview/messages';
 import { createFiles } from './design/code';
-import { tell } from './design/outcome';
-import { projectNamed, projectOf } from './design/project';
+import { showOutcome } from './design/outcome';
+import { parseProjectUri, projectOf } from './design/project';
 import { saveDecision } from './design/save';
 import type { Outcome } from './knowledge-base';
 import { copy, loadPage } from './panels';
@@ -34,7 +34,7 @@ let simulator: Page | undefined;
 export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, notice?: string, saved?: string): void {
   const page = newPage(context, 'design', root);
   // Set the title here: when several panels open together, only the last one loads and can name itself.
-  if (answers.kind !== undefined) nameTab(page.panel, titleOf(answers));
+  if (answers.kind !== undefined) setTabTitle(page.panel, titleOf(answers));
   page.tell({ type: 'answers', answers, notice, saved, ...(root && { root: root.toString() }) });
 }
 
@@ -49,7 +49,7 @@ export function openSimulator(context: ExtensionContext, scenario?: Scenario): v
 export function registerDesignPage(context: ExtensionContext): void {
   for (const kind of ['design', 'simulator'] as const) {
     const deserializeWebviewPanel = async (panel: WebviewPanel, state: unknown) =>
-      void createPage(context, kind, panel, projectNamed(isRecord(state) && state.root));
+      void createPage(context, kind, panel, parseProjectUri(isRecord(state) && state.root));
     context.subscriptions.push(window.registerWebviewPanelSerializer(viewType(kind), { deserializeWebviewPanel }));
   }
 }
@@ -71,8 +71,8 @@ function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPan
     webview.onDidReceiveMessage(async (message: unknown) => {
       if (isAcknowledgement(message)) return outbox.acknowledge(message);
       if (!isToExtension(message)) return;
-      if (message.type === 'name') return nameTab(panel, message.text);
-      if (message.type !== 'ready') return tell(await perform(message, context, root));
+      if (message.type === 'name') return setTabTitle(panel, message.text);
+      if (message.type !== 'ready') return showOutcome(await handlePageMessage(message, context, root));
       try {
         if (kind === 'design') await showProject();
       } finally {
@@ -95,12 +95,12 @@ function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPan
 }
 
 /** Sets the tab's title. VS Code keeps it across a reload, even if the panel stays in the background. */
-function nameTab(panel: WebviewPanel, decision: string): void {
+function setTabTitle(panel: WebviewPanel, decision: string): void {
   panel.title = decision === '' ? titles.design : `Design: ${decision.replace(/\s+/g, ' ').trim()}`;
 }
 
 /** Handles a message from the webview. Returns the outcome to show the user, if any. */
-async function perform(
+async function handlePageMessage(
   message: Exclude<ToExtension, { type: 'ready' | 'name' }>,
   context: ExtensionContext,
   root: Uri | undefined,

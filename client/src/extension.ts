@@ -17,11 +17,11 @@ import {
 import { writeBaseline } from './baseline';
 import { discardCancelledPulls } from './cancelled-pulls';
 import { registerChat } from './chat/investigate';
-import { codeActionsOf, registerPreview, showCaveatWhole } from './code-actions';
+import { codeActionsOf, registerPreview, showFullCaveat } from './code-actions';
 import { createConfiguration } from './configuration';
 import { configure } from './configure';
-import { createConfirmed } from './confirmed';
-import { createCrashes, offerLog } from './crashes';
+import { createConfirmedFindingFilter } from './confirmed';
+import { createCrashHandler, showServerError } from './crashes';
 import { copyDebugInfo } from './debug-info';
 import { design } from './design/design';
 import { registerProposedChanges } from './design/edits';
@@ -37,7 +37,7 @@ import { applyFix, registerFixAll } from './fixes';
 import type { LabCli } from './lab/cli';
 import { registerLab } from './lab/lab';
 import { configureLanguage } from './language';
-import { explainRule, pagesOf } from './pages';
+import { explainRule, ruleDocsFolder } from './pages';
 import { registerReview } from './review';
 import { provideSemanticTokens } from './semantic-tokens';
 import { provideSnippets } from './snippets';
@@ -61,11 +61,11 @@ export async function activate(
 ): Promise<void> {
   const log = window.createOutputChannel('Netsplit', { log: true });
   const trace = createTrace(log);
-  const crashes = createCrashes();
-  const confirmed = createConfirmed();
+  const crashes = createCrashHandler();
+  const confirmed = createConfirmedFindingFilter();
   const linted = new EventEmitter<void>();
   const initializationOptions: InitializationOptions = {
-    pages: pagesOf(context).toString(),
+    pages: ruleDocsFolder(context).toString(),
     commands: [explainCommand, simulateCommand, designCommand, reproduceCommand, drillFindingCommand, configureCommand],
     commandLinks: true,
     files: true,
@@ -85,7 +85,7 @@ export async function activate(
     diagnosticCollectionProvider: confirmed.collections,
     middleware: {
       provideCodeActions: codeActionsOf(() => started, confirmed),
-      executeCommand: showCaveatWhole,
+      executeCommand: showFullCaveat,
       ...discardCancelledPulls(
         () => new CancellationError(),
         () => linted.fire(),
@@ -101,7 +101,7 @@ export async function activate(
       await started.start();
     } catch {
       // The client has already logged the cause. After a crash, the crash handler restarts the server or reports the error.
-      if (!crashes.hasEnded()) void offerLog('The Netsplit server failed to start. See the log for details.');
+      if (!crashes.hasCrashed()) void showServerError('The Netsplit server failed to start. See the log for details.');
     }
   }
 

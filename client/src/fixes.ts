@@ -13,7 +13,7 @@ import type { BaselineParams, FixArguments } from '../../core/workspace/protocol
 import { asCodeAction, isAction, isFixOf } from './code-actions';
 
 const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;
-const notRunning = 'The Netsplit server is not running. Restart it with “Netsplit: Troubleshoot the Extension”.';
+const notRunningMessage = 'The Netsplit server is not running. Restart it with “Netsplit: Troubleshoot the Extension”.';
 
 /** Registers *Apply All Safe Fixes*. It always shows a notification, because the fixes may be off screen. */
 export function registerFixAll(client: BaseLanguageClient): Disposable {
@@ -28,7 +28,7 @@ async function fixAll(client: BaseLanguageClient): Promise<string> {
   const document = window.activeTextEditor?.document;
   if (!document || (document.languageId !== 'elixir' && !client.getFeature(CodeActionRequest.method).getProvider(document)))
     return 'Open an Elixir file first, then apply its safe fixes.';
-  if (!client.isRunning()) return notRunning;
+  if (!client.isRunning()) return notRunningMessage;
   const name = document.uri.path.split('/').at(-1);
   const uri = client.code2ProtocolConverter.asUri(document.uri);
   const [action] = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), fixAllKind);
@@ -58,7 +58,7 @@ export async function applyFix(client: BaseLanguageClient, { uri, line, characte
 
 /** Applies the first fix that the light bulb offers for a rule in the document. Returns what to tell the user. */
 export async function applyFirstFix(client: BaseLanguageClient, document: TextDocument, rule: string): Promise<string> {
-  if (!client.isRunning()) return notRunning;
+  if (!client.isRunning()) return notRunningMessage;
   const uri = client.code2ProtocolConverter.asUri(document.uri);
   const actions = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), CodeActionKind.QuickFix);
   const fix = actions.find((action) => isFixOf(rule, action));
@@ -76,7 +76,7 @@ export async function chooseFix(
   { rule, line }: { readonly rule: string; readonly line: number },
   viewColumn: ViewColumn,
 ): Promise<void> {
-  if (!client.isRunning()) return void window.showErrorMessage(notRunning);
+  if (!client.isRunning()) return void window.showErrorMessage(notRunningMessage);
   const editor = await window.showTextDocument(file, { viewColumn });
   const uri = client.code2ProtocolConverter.asUri(file);
   const distance = ({ range }: Diagnostic) => Math.abs(range.start.line + 1 - line);

@@ -2,7 +2,7 @@
 
 import { commands, Range, TextEdit, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
 import { decodeLossy, decodeText, type Encoding, encodeText } from '../../core/text/encoding';
-import { knowledgeBases, type Section, type Upsert, upsert } from '../../design/shared/learnings';
+import { knowledgeBases, type Section, type UpsertResult, upsert } from '../../design/shared/learnings';
 import { readRegularFile } from './files';
 import { chooseFolder, exists } from './folders';
 
@@ -54,7 +54,7 @@ async function create(file: Uri, shown: string, section: Section): Promise<Outco
   return { done: true, text: `Created ${shown} with “${titleOf(section)}”.`, file };
 }
 
-function described({ outcome, notes }: Upsert, section: Section, shown: string): string {
+function describeUpsert({ outcome, notes }: UpsertResult, section: Section, shown: string): string {
   const title = `“${titleOf(section)}”`;
   const sentences = {
     appended: `Added ${title} to ${shown}.`,
@@ -71,13 +71,14 @@ async function update(file: Uri, shown: string, section: Section): Promise<Outco
   const unsaved = document.isDirty;
   if (!unsaved) {
     // The editor's copy may be stale if another program has changed the file.
-    if (asShown(stored.text) !== asShown(document.getText())) return { done: false, text: justChanged(shown), file };
+    if (normalizeText(stored.text) !== normalizeText(document.getText()))
+      return { done: false, text: concurrentChangeMessage(shown), file };
     // Bypass the editor, which would normalise mixed line endings.
-    if (isMixed(stored.text)) return await updateBytes(file, shown, stored.text, stored.encoding, section);
+    if (hasMixedLineEndings(stored.text)) return await updateBytes(file, shown, stored.text, stored.encoding, section);
   }
   const result = upsert(document.getText(), section);
   const { edits } = result;
-  const said = described(result, section, shown);
+  const said = describeUpsert(result, section, shown);
   if (edits.length === 0) return { done: true, text: said, file };
   const edit = new WorkspaceEdit();
   edit.set(
@@ -99,22 +100,22 @@ async function update(file: Uri, shown: string, section: Section): Promise<Outco
 async function updateBytes(file: Uri, shown: string, stored: string, encoding: Encoding, section: Section): Promise<Outcome> {
   const result = upsert(stored, section);
   const { text } = result;
-  const said = described(result, section, shown);
+  const said = describeUpsert(result, section, shown);
   if (text === stored) return { done: true, text: said, file };
-  if (decodeLossy(await readRegularFile(file)) !== stored) return { done: false, text: justChanged(shown), file };
+  if (decodeLossy(await readRegularFile(file)) !== stored) return { done: false, text: concurrentChangeMessage(shown), file };
   await workspace.fs.writeFile(file, encodeText(text, encoding));
   return { done: true, text: said, file };
 }
 
-function justChanged(shown: string): string {
+function concurrentChangeMessage(shown: string): string {
   return `Another program has just changed ${shown}, so nothing was written. Try again.`;
 }
 
-function asShown(text: string): string {
+function normalizeText(text: string): string {
   return text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
 }
 
-function isMixed(text: string): boolean {
+function hasMixedLineEndings(text: string): boolean {
   return new Set(text.match(/\r\n|\r|\n/g)).size > 1 || /\r(?!\n)/.test(text);
 }
 

@@ -1,7 +1,7 @@
 /** The extension's entry point under Node: on the desktop, or in a remote extension host. */
 import { type ExtensionContext, Uri } from 'vscode';
 import { LanguageClient, TransportKind } from 'vscode-languageclient/node';
-import { provideTools } from './assistants';
+import { registerMcpProvider } from './assistants';
 import { streamFile } from './diagnosis/file.node';
 import * as extension from './extension';
 import { createLabCli } from './lab/cli.node';
@@ -9,7 +9,7 @@ import { createLabCli } from './lab/cli.node';
 export { deactivate } from './extension';
 
 export function activate(context: ExtensionContext): Promise<void> {
-  context.subscriptions.push(provideTools(context));
+  context.subscriptions.push(registerMcpProvider(context));
   const createClient: extension.CreateClient = (options) => {
     const server = { module: Uri.joinPath(context.extensionUri, 'dist', 'server.js').fsPath, transport: TransportKind.ipc };
     return new LanguageClient(

@@ -3,7 +3,7 @@
 import { commands, type ExtensionContext, languages, Uri, window } from 'vscode';
 import { retiredRule } from '../../core/lint/retired';
 
-export function pagesOf(context: ExtensionContext): Uri {
+export function ruleDocsFolder(context: ExtensionContext): Uri {
   return Uri.joinPath(context.extensionUri, 'docs', 'rules');
 }
 
@@ -16,7 +16,7 @@ export async function explainRule(context: ExtensionContext, rule: unknown, head
     void window.showErrorMessage(`Netsplit has no rule named ${chosen}.`);
     return;
   }
-  const page = Uri.joinPath(pagesOf(context), `${chosen}.md`);
+  const page = Uri.joinPath(ruleDocsFolder(context), `${chosen}.md`);
   try {
     await commands.executeCommand('markdown.showPreview', page.with({ fragment: typeof heading === 'string' ? anchorOf(heading) : '' }));
   } catch {
@@ -54,12 +54,12 @@ export function rulesOf(context: ExtensionContext): readonly RuleSummary[] {
 }
 
 async function pickRule(rules: readonly RuleSummary[]): Promise<string | undefined> {
-  const items = caretFirst(rules).map(({ id, summary }) => ({ label: id, detail: summary }));
+  const items = rulesAtCaretFirst(rules).map(({ id, summary }) => ({ label: id, detail: summary }));
   const picked = await window.showQuickPick(items, { placeHolder: 'Search rules by name or by what they find', matchOnDetail: true });
   return picked?.label;
 }
 
-function caretFirst(rules: readonly RuleSummary[]): readonly RuleSummary[] {
+function rulesAtCaretFirst(rules: readonly RuleSummary[]): readonly RuleSummary[] {
   const editor = window.activeTextEditor;
   const here = editor ? languages.getDiagnostics(editor.document.uri).filter(({ range }) => range.intersection(editor.selection)) : [];
   const codes = new Set(here.map(({ code }) => (typeof code === 'object' ? code.value : code)));

@@ -16,14 +16,14 @@ export async function previewEdit(label: string, edit: WorkspaceEdit, file: Uri,
   await restoreTabStops(await window.showTextDocument(await workspace.openTextDocument(file), column), snippets);
 }
 
-const firstStop = /(?<!\\)\$\{1:(?:\\.|[^\\}])*\}/;
+const firstTabStopPattern = /(?<!\\)\$\{1:(?:\\.|[^\\}])*\}/;
 
 /** Converts a snippet to plain text. Handles only escapes and tab stops, which is all that the server uses. */
 const insertedText = (snippet: string): string => snippet.replace(/\\(.)|\$\{\d+:|\}/g, '$1');
 
 /** If the preview's diff was open, VS Code has inserted the snippets as plain text. This replaces that text with the snippets. */
 async function restoreTabStops({ document, selection }: TextEditor, snippets: readonly SnippetTextEdit[]): Promise<void> {
-  const [stop] = firstStop.exec(snippets.map(({ snippet }) => snippet.value).join('')) ?? [];
+  const [stop] = firstTabStopPattern.exec(snippets.map(({ snippet }) => snippet.value).join('')) ?? [];
   if (stop === undefined || document.getText(selection) === insertedText(stop)) return;
   const again: SnippetTextEdit[] = [];
   let addedLines = 0;

@@ -4,9 +4,9 @@ import { createOutbox, isAcknowledgement, type Outbox } from '../webview/deliver
 import type { PageKind } from '../webview/html';
 import { isRecord, isToExtension, isVerdictRequest, type ResultType, type RunStatus, type VerdictRequest } from '../webview/messages';
 import { hasChat, onDidChangeChat } from './chat/availability';
-import { openInChat, pageSubjects } from './chat/investigate';
-import type { Subject } from './chat/subjects';
-import { tell } from './design/outcome';
+import { openInChat, panelSubjectProviders } from './chat/investigate';
+import type { InvestigationSubject } from './chat/subjects';
+import { showOutcome } from './design/outcome';
 import { columnBeside, copy, loadPage } from './panels';
 
 interface Placement {
@@ -33,7 +33,7 @@ export interface ResultPage<Shown> {
   /** Handles a message from the page's links and buttons. Files should open in `column`. */
   receive(message: unknown, shown: Shown, column: ViewColumn): Promise<void>;
   /** The failures that an assistant can investigate. */
-  subjectsOf?(shown: Shown): readonly Subject[];
+  subjectsOf?(shown: Shown): readonly InvestigationSubject[];
   cancelRun?(): void;
   readonly onVerdictRequest?: OnVerdictRequest;
 }
@@ -57,8 +57,8 @@ export function createResultPanel<Shown>(
   let current: OpenPage<Shown> | undefined;
   let status: RunStatus | undefined;
   const sendStatus = (): void => current?.outbox.send({ type: 'run-status', hasChat: hasChat(), ...(status && { run: status }) });
-  const subjects = (): readonly Subject[] => (current?.shown && subjectsOf?.(current.shown)) || [];
-  pageSubjects.add(() => (current?.panel.active ? subjects() : []));
+  const subjects = (): readonly InvestigationSubject[] => (current?.shown && subjectsOf?.(current.shown)) || [];
+  panelSubjectProviders.add(() => (current?.panel.active ? subjects() : []));
 
   async function receive(message: unknown, { panel, outbox, shown }: OpenPage<Shown>): Promise<void> {
     if (isAcknowledgement(message)) return outbox.acknowledge(message);
@@ -77,7 +77,9 @@ export function createResultPanel<Shown>(
   function adopt(panel: WebviewPanel, shown?: Shown): OpenPage<Shown> {
     const page: OpenPage<Shown> = { panel, shown, outbox: createOutbox((message) => void panel.webview.postMessage(message)) };
     const listener = panel.webview.onDidReceiveMessage((message: unknown) =>
-      receive(message, page).catch((error: unknown) => tell({ done: false, text: error instanceof Error ? error.message : String(error) })),
+      receive(message, page).catch((error: unknown) =>
+        showOutcome({ done: false, text: error instanceof Error ? error.message : String(error) }),
+      ),
     );
     panel.onDidDispose(() => {
       if (current === page) current = undefined;

@@ -22,7 +22,7 @@ const openCommand = 'netsplit.openPlace';
 const copyCommand = 'netsplit.copyCommand';
 const pageCommands = { open: openCommand, explain: explainCommand, drill: 'netsplit.drillApplication', copy: copyCommand };
 
-const reasons = {
+const noReviewMessages = {
   noProject: 'No Mix project found: there is no mix.exs in this folder or a parent folder.',
   tooLarge: 'The project has more files than netsplit.maxFiles allows. Increase that setting to review it.',
 } as const;
@@ -31,7 +31,7 @@ const viewType = 'netsplit.review';
 const options: WebviewOptions = { enableCommandUris: Object.values(pageCommands), localResourceRoots: [] };
 
 /** The workspace state key of the file whose project was last reviewed, to restore the page after a window reload. */
-const lastFile = 'netsplit.reviewed';
+const lastReviewedFileKey = 'netsplit.reviewed';
 
 export function registerReview({ workspaceState }: ExtensionContext, client: BaseLanguageClient): Disposable {
   let panel: WebviewPanel | undefined;
@@ -57,7 +57,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
   async function deserializeWebviewPanel(restored: WebviewPanel): Promise<void> {
     restored.webview.options = options;
     adopt(restored);
-    const file = workspaceState.get<string>(lastFile);
+    const file = workspaceState.get<string>(lastReviewedFileKey);
     try {
       if (file !== undefined) await show(Uri.parse(file, true));
     } finally {
@@ -82,7 +82,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
     );
     if (!found) return false;
     if ('none' in found) {
-      void window.showInformationMessage(reasons[found.none]);
+      void window.showInformationMessage(noReviewMessages[found.none]);
       return false;
     }
     const root = Uri.parse(found.root, true);
@@ -92,7 +92,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
       commands: pageCommands,
       uriOf: (path) => Uri.joinPath(root, path).toString(),
     });
-    await workspaceState.update(lastFile, file.toString());
+    await workspaceState.update(lastReviewedFileKey, file.toString());
     return true;
   }
 

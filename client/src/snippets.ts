@@ -37,7 +37,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
     const completion = completionAt(shipped, text.slice(0, offset), document.isUntitled ? undefined : document.uri.path);
     if (!completion?.snippets.length) {
       cached = undefined;
-      return completion && askAgain(completion.typed);
+      return completion && placeholderCompletionList(completion.typed);
     }
     const { typed, snippets } = completion;
     const root = await (document.isUntitled ? mixFolder() : mixFolderAbove(document.uri)).catch(() => undefined);
@@ -71,7 +71,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
  * Returns an invisible item, so that VS Code asks again. While the list is open, it re-queries only providers that returned an item and
  * `isIncomplete`.
  */
-function askAgain(typed: string): CompletionList {
+function placeholderCompletionList(typed: string): CompletionList {
   return { items: [{ label: typed, filterText: ' ' }], isIncomplete: true };
 }
 

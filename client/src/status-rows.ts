@@ -1,6 +1,6 @@
 /** Computes the language status rows for the active file, as plain data. */
 
-import { counted } from '../../core/text/words';
+import { countWithNoun } from '../../core/text/words';
 import type { FileStatus } from '../../core/workspace/protocol';
 
 export interface Row {
@@ -22,10 +22,10 @@ export interface Counts {
 }
 
 /** Linting a file for at least this long is reported as slow, because it is noticeable on every change. */
-export const slow = 1000;
+export const slowLintMs = 1000;
 
 /** Shown during linting, in place of counts that may be stale. */
-export const looking: Row = { text: 'Netsplit is checking this file', busy: true };
+export const checkingRow: Row = { text: 'Netsplit is checking this file', busy: true };
 
 /** Shows the server's state, or else the finding counts for this file and for all others. */
 export function findingsRow(state: ServerState, status: FileStatus | undefined, here: Counts, elsewhere: number): Row {
@@ -36,18 +36,18 @@ export function findingsRow(state: ServerState, status: FileStatus | undefined, 
   }
   if (status?.notLinted) {
     const command = settingsOf(status.notLinted);
-    return { text: 'Netsplit: not linted', detail: reasons[status.notLinted], ...(command && { command }) };
+    return { text: 'Netsplit: not linted', detail: notLintedReasons[status.notLinted], ...(command && { command }) };
   }
-  if (status?.pending) return looking;
+  if (status?.pending) return checkingRow;
   const total = here.error + here.warning + here.info + here.hint;
   const parts = (['error', 'warning', 'info', 'hint'] as const).flatMap((severity) => {
     const count = here[severity];
-    return count === 0 ? [] : [severity === 'info' ? `${count} info` : counted(count, severity)];
+    return count === 0 ? [] : [severity === 'info' ? `${count} info` : countWithNoun(count, severity)];
   });
   const others = elsewhere === 0 ? [] : [`${elsewhere} in other files`];
   const detail = [...parts, ...others].join(', ');
   return {
-    text: `Netsplit: ${total === 0 ? (status?.problem ? 'not fully checked' : 'no findings') : counted(total, 'finding')}`,
+    text: `Netsplit: ${total === 0 ? (status?.problem ? 'not fully checked' : 'no findings') : countWithNoun(total, 'finding')}`,
     ...(detail && { detail }),
     command: { title: 'Problems', command: 'workbench.actions.view.problems' },
   };
@@ -61,7 +61,7 @@ export function configurationRow({ configuration, configurationErrors = 0 }: Fil
   const isWrong = configurationErrors > 0;
   return {
     text: name(configuration),
-    detail: isWrong ? `${counted(configurationErrors, 'error')}; the last valid version applies` : 'applies to this file',
+    detail: isWrong ? `${countWithNoun(configurationErrors, 'error')}; the last valid version applies` : 'applies to this file',
     ...(isWrong && { severity: 'error' as const }),
     command: { title: 'Open', command: 'netsplit.openConfig', arguments: [configuration] },
   };
@@ -84,7 +84,7 @@ export function limitRow({ took = 0, projectTooLarge = false, unfinished = [], p
       command: settingCommand('netsplit.maxFiles'),
     };
   }
-  if (took < slow) return undefined;
+  if (took < slowLintMs) return undefined;
   return {
     text: 'Netsplit: slow',
     detail: `linting this file takes ${(took / 1000).toFixed(1)} s`,
@@ -93,7 +93,7 @@ export function limitRow({ took = 0, projectTooLarge = false, unfinished = [], p
   };
 }
 
-const reasons: Readonly<Record<NonNullable<FileStatus['notLinted']>, string>> = {
+const notLintedReasons: Readonly<Record<NonNullable<FileStatus['notLinted']>, string>> = {
   off: 'netsplit.enable is off',
   excluded: 'excluded in .netsplit.json',
   foreign: 'dependency, build output or outside the workspace',

@@ -15,18 +15,18 @@ import {
 } from 'vscode';
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
 import { type FileStatus, fileStatus, lintedDocuments } from '../../core/workspace/protocol';
-import { type Counts, configurationRow, findingsRow, limitRow, looking, type Row, type ServerState } from './status-rows';
+import { type Counts, checkingRow, configurationRow, findingsRow, limitRow, type Row, type ServerState } from './status-rows';
 
 const selector = [{ language: 'elixir' }, { pattern: '**/*.livemd' }];
 
 /** The debounce delay after typing, and how long to wait for the server before showing a busy indicator. */
-const unnoticed = 300;
+const statusDelayMs = 300;
 
 /** Creates the language status items and keeps them up to date. `linted` fires when a document's diagnostics have arrived. */
 export function showStatus(client: BaseLanguageClient, linted: Event<void>): Disposable {
   const findings = languages.createLanguageStatusItem('netsplit.findings', selector);
   findings.name = 'Netsplit: Findings';
-  fill(findings, findingsRow('starting', undefined, { error: 0, warning: 0, info: 0, hint: 0 }, 0));
+  applyRow(findings, findingsRow('starting', undefined, { error: 0, warning: 0, info: 0, hint: 0 }, 0));
   /** The optional status items, by id. Each exists only while it has a row to show. */
   const others = new Map<string, LanguageStatusItem>();
 
@@ -42,7 +42,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
       item.name = name;
       others.set(id, item);
     }
-    fill(item, row);
+    applyRow(item, row);
   }
 
   async function update(): Promise<void> {
@@ -50,11 +50,11 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
     const state = stateOf(client);
     if (!document || languages.match(lintedDocuments, document) === 0) return;
     // A busy server replies only after linting, so show a spinner if the reply is slow.
-    const waiting = setTimeout(() => fill(findings, looking), unnoticed);
+    const waiting = setTimeout(() => applyRow(findings, checkingRow), statusDelayMs);
     const status = state === 'running' ? await statusOf(client, document) : undefined;
     clearTimeout(waiting);
     const { here, elsewhere } = countsOf(document);
-    fill(findings, findingsRow(state, status, here, elsewhere));
+    applyRow(findings, findingsRow(state, status, here, elsewhere));
     show('netsplit.configuration', 'Netsplit: Configuration', status && configurationRow(status, nameOf));
     show('netsplit.limit', 'Netsplit: Limits', status && limitRow(status), lintedDocuments);
   }
@@ -82,7 +82,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
   const textChanged = workspace.onDidChangeTextDocument(({ document }) => {
     if (document !== window.activeTextEditor?.document) return;
     clearTimeout(changed);
-    changed = setTimeout(refresh, unnoticed);
+    changed = setTimeout(refresh, statusDelayMs);
   });
 
   refresh();
@@ -99,7 +99,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
   );
 }
 
-function fill(item: LanguageStatusItem, { text, detail = '', severity, busy = false, command }: Row): void {
+function applyRow(item: LanguageStatusItem, { text, detail = '', severity, busy = false, command }: Row): void {
   item.text = text;
   item.busy = busy;
   item.severity =

@@ -12,7 +12,7 @@ import {
   workspace,
 } from 'vscode';
 
-const type = 'netsplit';
+const taskType = 'netsplit';
 
 /** A task's entry in `tasks.json`. The fields are documented in package.json. */
 interface Definition extends TaskDefinition {
@@ -22,21 +22,21 @@ interface Definition extends TaskDefinition {
 }
 
 /** `--no` stops npx from downloading the package if it is not installed. */
-const installed = ['npx', '--no', '--', 'netsplit'];
+const defaultExecutable = ['npx', '--no', '--', 'netsplit'];
 
 /** Provides a task for each workspace folder on disk, and resolves the tasks in `tasks.json`. */
 export function provideTasks(): Disposable {
   const provider: TaskProvider = {
     provideTasks: () =>
-      (workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file').map((folder) => taskOf({ type }, folder)),
+      (workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file').map((folder) => taskOf({ type: taskType }, folder)),
     resolveTask: ({ definition, scope }) =>
       typeof scope === 'object' ? taskOf(definition as Definition, scope) : taskOf(definition as Definition, TaskScope.Workspace),
   };
-  return tasks.registerTaskProvider(type, provider);
+  return tasks.registerTaskProvider(taskType, provider);
 }
 
 function taskOf(definition: Definition, scope: WorkspaceFolder | TaskScope.Workspace): Task {
-  const { paths = ['.'], arguments: more = [], executable = installed } = definition;
+  const { paths = ['.'], arguments: more = [], executable = defaultExecutable } = definition;
   const [command = 'netsplit', ...before] = executable;
   const words = [...before, 'check', '--format', 'concise', '--no-progress', ...more, ...paths];
   const execution = new ShellExecution(command, words, { env: { NO_COLOR: '1' } });

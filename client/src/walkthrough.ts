@@ -16,7 +16,7 @@ import { decodeLossy } from '../../core/text/encoding';
 import { parseSnippets } from '../../design/code/snippets';
 import { applyFirstFix } from './fixes';
 
-const content = `defmodule MyApp.Quorum do
+const exampleSource = `defmodule MyApp.Quorum do
   # Four nodes split 2 | 2. Who has a quorum?
   # Hover over the underline, then apply the fix.
   def reached?(acks, cluster_size) do
@@ -30,14 +30,15 @@ export function registerWalkthrough({ extensionUri }: ExtensionContext, client: 
   let example: TextDocument | undefined;
 
   async function showExample(): Promise<TextEditor> {
-    if (!example?.isUntitled || example.isClosed) example = await workspace.openTextDocument({ language: 'elixir', content });
+    if (!example?.isUntitled || example.isClosed)
+      example = await workspace.openTextDocument({ language: 'elixir', content: exampleSource });
     return showBeside(example);
   }
 
   return Disposable.from(
     commands.registerCommand('netsplit.openExample', async () => {
       // Reuse an open example only if it is unedited: otherwise it may no longer have the bug.
-      example = workspace.textDocuments.find((document) => document.isUntitled && document.getText() === content);
+      example = workspace.textDocuments.find((document) => document.isUntitled && document.getText() === exampleSource);
       await showExample();
     }),
     commands.registerCommand('netsplit.fixExample', async () => {

@@ -23,17 +23,17 @@ interface Field {
 
 /** Renders a dropdown. */
 export function select(field: Field, choices: readonly FieldChoice[], value: string, choose: (id: string) => void): TemplateResult {
-  return frame(
+  return labelledField(
     field,
     html`<vscode-single-select
       id=${field.id}
       .label=${field.label}
       .value=${live(value)}
       .invalid=${field.error !== undefined}
-      ${ref(describing(field))}
-      @pointerdown=${place}
-      @focusin=${place}
-      @keydown=${place}
+      ${ref(ariaDescriptionRef(field))}
+      @pointerdown=${positionDropdown}
+      @focusin=${positionDropdown}
+      @keydown=${positionDropdown}
       @change=${(event: Event) => choose((event.currentTarget as VscodeSingleSelect).value)}
     >
       ${choices.map(({ id, text, detail }) => html`<vscode-option .value=${id} ?selected=${id === value} description=${detail ?? ''}>${text}</vscode-option>`)}
@@ -43,14 +43,14 @@ export function select(field: Field, choices: readonly FieldChoice[], value: str
 
 /** Renders a single-line text input. The `type` callback is called on every change. */
 export function textField(field: Field, value: string, type: (text: string) => void): TemplateResult {
-  return frame(
+  return labelledField(
     field,
     html`<vscode-textfield
       id=${field.id}
       .label=${field.label}
       .value=${live(value)}
       .invalid=${field.error !== undefined}
-      ${ref(describing(field))}
+      ${ref(ariaDescriptionRef(field))}
       @input=${(event: Event) => type((event.currentTarget as VscodeTextfield).value)}
     ></vscode-textfield>`,
   );
@@ -60,14 +60,14 @@ export function textField(field: Field, value: string, type: (text: string) => v
 const listHeight = 300;
 
 /** Opens the dropdown upwards if it does not fit below and there is more room above. */
-function place({ currentTarget }: Event): void {
+function positionDropdown({ currentTarget }: Event): void {
   const list = currentTarget as VscodeSingleSelect;
   const { top, bottom } = list.getBoundingClientRect();
   const below = innerHeight - bottom;
   list.position = below < listHeight && top > below ? 'above' : 'below';
 }
 
-function frame(field: Field, control: TemplateResult): TemplateResult {
+function labelledField(field: Field, control: TemplateResult): TemplateResult {
   return html`<div class="field">
     <vscode-label for=${field.id}>${field.label}</vscode-label>
     ${control}
@@ -83,7 +83,7 @@ function note({ id, note: text, error }: Field): TemplateResult {
  * Returns a ref callback that sets `aria-description` and `aria-invalid` on the inner control. That control is in a shadow DOM, so it
  * cannot refer to the note by id.
  */
-function describing({ note: text, error }: Field): (element?: Element) => void {
+function ariaDescriptionRef({ note: text, error }: Field): (element?: Element) => void {
   return (element) => {
     if (!element) return;
     void (element as VscodeTextfield).updateComplete.then(() => {

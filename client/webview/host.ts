@@ -13,19 +13,19 @@ interface WebviewApi {
 
 declare function acquireVsCodeApi(): WebviewApi;
 
-export interface Line {
+export interface ExtensionChannel {
   say(message: ToExtension | DiagnosisRequest | RaceRequest | DrillRequest | RunRequest): void;
   /** Returns the persisted state, or undefined on first load. The caller must validate it. */
-  kept(): unknown;
-  keep(state: unknown): void;
+  loadState(): unknown;
+  saveState(state: unknown): void;
 }
 
 /** Connects to the extension. Incoming messages that are not a valid `ToPage` are ignored. */
-export function openLine(hear: (message: ToPage) => void): Line {
+export function connectToExtension(onMessage: (message: ToPage) => void): ExtensionChannel {
   const api = acquireVsCodeApi();
-  const receive = createInbox(hear, (acknowledgement) => api.postMessage(acknowledgement));
+  const receive = createInbox(onMessage, (acknowledgement) => api.postMessage(acknowledgement));
   window.addEventListener('message', ({ data }: MessageEvent<unknown>) => {
     if (isToPage(data)) receive(data);
   });
-  return { say: (message) => api.postMessage(message), kept: () => api.getState(), keep: (state) => api.setState(state) };
+  return { say: (message) => api.postMessage(message), loadState: () => api.getState(), saveState: (state) => api.setState(state) };
 }

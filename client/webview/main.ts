@@ -5,7 +5,7 @@ import '@vscode-elements/elements/dist/vscode-label/index.js';
 import '@vscode-elements/elements/dist/vscode-option/index.js';
 import '@vscode-elements/elements/dist/vscode-single-select/index.js';
 import '@vscode-elements/elements/dist/vscode-textfield/index.js';
-import { lookStyle } from '../../core/picture/look';
+import { sharedPageCss } from '../../core/picture/look';
 import { pictureStyle } from '../../core/picture/page';
 import controlsStyle from './controls.css';
 import designStyle from './design/design.css';
@@ -35,7 +35,7 @@ const root = document.getElementById('page') ?? document.body;
 const page = pages[root.dataset.kind as PageKind];
 
 const sheet = new CSSStyleSheet();
-sheet.replaceSync(lookStyle + controlsStyle + page.style);
+sheet.replaceSync(sharedPageCss + controlsStyle + page.style);
 document.adoptedStyleSheets = [...document.adoptedStyleSheets, sheet];
 
 page.run(root);

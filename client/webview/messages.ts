@@ -75,7 +75,7 @@ export function isLine(value: unknown): value is number {
   return typeof value === 'number' && Number.isInteger(value) && value >= 1;
 }
 
-const toExtension: Readonly<Record<ToExtension['type'], 'text' | 'answers' | undefined>> = {
+const requiredFieldByType: Readonly<Record<ToExtension['type'], 'text' | 'answers' | undefined>> = {
   ready: undefined,
   name: 'text',
   copy: 'text',
@@ -86,8 +86,8 @@ const toExtension: Readonly<Record<ToExtension['type'], 'text' | 'answers' | und
 };
 
 export function isToExtension(value: unknown): value is ToExtension {
-  if (!isRecord(value) || typeof value.type !== 'string' || !Object.hasOwn(toExtension, value.type)) return false;
-  const needed = toExtension[value.type as ToExtension['type']];
+  if (!isRecord(value) || typeof value.type !== 'string' || !Object.hasOwn(requiredFieldByType, value.type)) return false;
+  const needed = requiredFieldByType[value.type as ToExtension['type']];
   return needed === undefined || (needed === 'text' ? typeof value.text === 'string' : isRecord(value.answers));
 }
 

@@ -1,7 +1,7 @@
 /** Template components shared by the pages, styled by `core/picture/look.css`. Strings are rendered as text, never as HTML. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
-import { type Stage, sign as signHtml, stageName, type Tone } from '../../core/picture/look';
+import { type Stage, statusIcon as signHtml, stageName, type Tone } from '../../core/picture/look';
 
 /** Renders the small line above a page's title: the workflow stage and some context. */
 export function eyebrow(stage: Stage, facts: unknown): TemplateResult {
@@ -9,17 +9,17 @@ export function eyebrow(stage: Stage, facts: unknown): TemplateResult {
 }
 
 export function title(text: unknown, tone?: Tone): TemplateResult {
-  return html`<div class="title">${tone ? sign(tone) : nothing}<h1 tabindex="-1">${text}</h1></div>`;
+  return html`<div class="title">${tone ? toneIcon(tone) : nothing}<h1 tabindex="-1">${text}</h1></div>`;
 }
 
 /** Renders a decorative status icon. The adjacent text must convey the same meaning. */
-export function sign(tone: Tone): TemplateResult {
+export function toneIcon(tone: Tone): TemplateResult {
   return html`${unsafeHTML(signHtml(tone))}`;
 }
 
 /** Renders a warning that the page shows an earlier run, if `why` is set. */
 export function outdatedNotice(why: string | undefined): TemplateResult {
-  return html`<div role="status">${why ? html`<p class="callout caution">${sign('caution')} ${why} This page shows an earlier one.</p>` : nothing}</div>`;
+  return html`<div role="status">${why ? html`<p class="callout caution">${toneIcon('caution')} ${why} This page shows an earlier one.</p>` : nothing}</div>`;
 }
 
 export function verifyButton(ask: (request: { readonly type: 'verify-fix' }) => void, isRunning: boolean): TemplateResult {

@@ -1,10 +1,10 @@
 /** Renders messages, lists and tables. Strings are rendered as text, never as HTML. */
 import { html, type TemplateResult } from 'lit';
-import { inEditor } from './wording';
+import { rewordForEditor } from './wording';
 
 /** Rewords the text for the editor, and wraps backtick spans in `<code>`. */
 export function prose(text: string): readonly (string | TemplateResult)[] {
-  return inEditor(text)
+  return rewordForEditor(text)
     .split('`')
     .map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : part));
 }

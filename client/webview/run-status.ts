@@ -4,15 +4,15 @@ import type { RunRequest, RunStatus } from './messages';
 import { eyebrow, title } from './parts';
 import { verificationView } from './verification';
 
-type Ask = (request: RunRequest) => void;
+type SendRequest = (request: RunRequest) => void;
 
-export function runPage(run: RunStatus, ask: Ask): TemplateResult {
+export function runStatusPage(run: RunStatus, ask: SendRequest): TemplateResult {
   return html`<main class="page run-status">
     <header>${eyebrow('Prove', run.state === 'ended' ? 'Ended' : 'Running')} ${title(run.title)} ${statusView(run, ask)}</header>
   </main>`;
 }
 
-export function runNotice(run: RunStatus, ask: Ask): TemplateResult {
+export function runStatusNotice(run: RunStatus, ask: SendRequest): TemplateResult {
   return html`<aside class="page run-status" aria-label="Latest run">
     <div class="card">
       <strong>${run.title}</strong>
@@ -22,7 +22,7 @@ export function runNotice(run: RunStatus, ask: Ask): TemplateResult {
   </aside>`;
 }
 
-function statusView({ text, state, verification }: RunStatus, ask: Ask): TemplateResult {
+function statusView({ text, state, verification }: RunStatus, ask: SendRequest): TemplateResult {
   const isCancelling = state === 'cancelling';
   const cancel = html`<vscode-button ?disabled=${isCancelling} @click=${() => ask({ type: 'cancel-run' })}>Cancel</vscode-button>`;
   const against = html`<vscode-button @click=${() => ask({ type: 'verify-against' })}>Verify against another commit…</vscode-button>`;

@@ -2,10 +2,10 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Tone } from '../../core/picture/look';
 import type { VerdictRequest, Verification } from './messages';
-import { linkButton, sign } from './parts';
+import { linkButton, toneIcon } from './parts';
 import { prose, table } from './prose';
 
-const tones: Readonly<Record<Verification['verdict'], Tone>> = {
+const toneByVerdict: Readonly<Record<Verification['verdict'], Tone>> = {
   fixed: 'good',
   'not-fixed': 'bad',
   worse: 'bad',
@@ -19,8 +19,8 @@ export function verificationView(
   const reasonView = ({ message, path, line = 1 }: Verification['reasons'][number]) =>
     html`<p>${prose(message)} ${path === undefined ? nothing : linkButton({ ask }, `${path}:${line}`, { type: 'open-reason', path, line })}</p>`;
   const rows = checks.map(({ name, before, after }) => [name, before, after]);
-  return html`<div class="callout ${tones[verdict]}" role="status">
-      <p>${sign(tones[verdict])} <strong>${prose(conclusion)}</strong></p>
+  return html`<div class="callout ${toneByVerdict[verdict]}" role="status">
+      <p>${toneIcon(toneByVerdict[verdict])} <strong>${prose(conclusion)}</strong></p>
       ${reasons.map(reasonView)}
     </div>
     ${rows.length > 0 ? table('The results before and after your change', ['What ran', against, 'Working tree'], rows) : nothing}`;

@@ -1,30 +1,30 @@
 /** Rewords CLI messages for VS Code: commands and flags become the equivalent buttons, settings or file keywords. */
-import { enumerated } from '../../core/text/words';
+import { joinWithAnd } from '../../core/text/words';
 
 /** The kind of run that produced a message. `tests` means races recorded from the tests, which have no race file. */
-export type Run = 'race' | 'tests' | 'drill' | 'verify';
+export type MessageSource = 'race' | 'tests' | 'drill' | 'verify';
 
 /** The editor's equivalent of a CLI flag. In order of preference: a keyword of the race or drill file, a setting, or a phrase. */
-interface Way {
+interface FlagEquivalent {
   readonly keyword?: string;
   /** The setting's name without the `netsplit.` prefix. Its value is passed to the CLI as the flag. */
   readonly setting?: string;
   readonly words?: string;
 }
 
-const inBoth: Readonly<Record<string, Way>> = {
+const sharedFlagEquivalents: Readonly<Record<string, FlagEquivalent>> = {
   'database-host': { setting: 'lab.databaseHosts' },
   'node-name': { setting: 'lab.nodeNames' },
   copy: { setting: 'lab.copy' },
   offline: { setting: 'lab.offline' },
 };
 
-const keywords = (...flags: string[]) => Object.fromEntries(flags.map((flag) => [flag, { keyword: flag.replaceAll('-', '_') }]));
+const keywordEquivalents = (...flags: string[]) => Object.fromEntries(flags.map((flag) => [flag, { keyword: flag.replaceAll('-', '_') }]));
 
-export const ways: Readonly<Record<'race' | 'drill' | 'twoNodes', Readonly<Record<string, Way>>>> = {
+export const flagEquivalents: Readonly<Record<'race' | 'drill' | 'twoNodes', Readonly<Record<string, FlagEquivalent>>>> = {
   race: {
-    ...inBoth,
-    ...keywords('setup', 'observe', 'nodes', 'switches'),
+    ...sharedFlagEquivalents,
+    ...keywordEquivalents('setup', 'observe', 'nodes', 'switches'),
     'from-tests': { words: '“Race the calls from the tests”' },
     call: { words: 'a race file' },
     save: { words: '“Save as a race file”' },
@@ -39,8 +39,8 @@ export const ways: Readonly<Record<'race' | 'drill' | 'twoNodes', Readonly<Recor
     'max-rows': { setting: 'race.maxRows' },
   },
   drill: {
-    ...inBoth,
-    ...keywords('nodes', 'split', 'repeat', 'settle', 'setup', 'observe', 'write', 'at-most-one', 'eventually', 'console-name'),
+    ...sharedFlagEquivalents,
+    ...keywordEquivalents('nodes', 'split', 'repeat', 'settle', 'setup', 'observe', 'write', 'at-most-one', 'eventually', 'console-name'),
     scenario: { keyword: 'scenarios' },
     'from-tests': { words: '“Run the tests on two nodes”' },
     fix: { words: '“Find a fix”' },
@@ -52,11 +52,11 @@ export const ways: Readonly<Record<'race' | 'drill' | 'twoNodes', Readonly<Recor
     from: { words: '“Drill a deploy”' },
     serial: { setting: 'drill.serial' },
   },
-  twoNodes: inBoth,
+  twoNodes: sharedFlagEquivalents,
 };
 
 /** Replacements for whole commands, and for phrases in which substituting only the flag would not work. */
-const phrases: readonly (readonly [RegExp, string])[] = [
+const phraseReplacements: readonly (readonly [RegExp, string])[] = [
   [/`netsplit doctor --probe`/g, '“Copy the probe”'],
   [/`netsplit decide --kind (\w+) --option ([\w-]+)`/g, 'in the wizard, the option “$2” for $1'],
   [/`netsplit decide --kind (\w+)`/g, 'ask the wizard about the $1'],
@@ -90,15 +90,15 @@ const phrases: readonly (readonly [RegExp, string])[] = [
 /**
  * Matches the value after a flag in prose. Excludes words that continue the sentence, and anything after `--explore`, which takes no value.
  */
-const value = String.raw`(?<!--explore) (?!--|(?:and|or|to|in|on|for|if|with|as|is|are|must|can|cannot|once|says|runs|replays|needs|requires|names|chooses|adds|removes)\b)('[^']*'|[^\s\x60]*[^\s\x60.,;:)])`;
-const flag = `--([a-z][a-z-]*)(?:${value})?`;
+const flagValuePattern = String.raw`(?<!--explore) (?!--|(?:and|or|to|in|on|for|if|with|as|is|are|must|can|cannot|once|says|runs|replays|needs|requires|names|chooses|adds|removes)\b)('[^']*'|[^\s\x60]*[^\s\x60.,;:)])`;
+const flagPattern = `--([a-z][a-z-]*)(?:${flagValuePattern})?`;
 
 /**
  * Matches a sequence of flags. Also matches quoted text, code spans and text after a colon, so that flags in user text or in other
  * programs' commands are skipped.
  */
-const piece = new RegExp(
-  String.raw`(?<![\w-])(?:(?:\x60${flag}\x60|${flag})(?:(?: and)? (?=\x60?--))?)+|"[^"]*"|\x60[^\x60]*\x60|: .*`,
+const flagsOrQuotedTextPattern = new RegExp(
+  String.raw`(?<![\w-])(?:(?:\x60${flagPattern}\x60|${flagPattern})(?:(?: and)? (?=\x60?--))?)+|"[^"]*"|\x60[^\x60]*\x60|: .*`,
   'g',
 );
 
@@ -106,11 +106,11 @@ const piece = new RegExp(
  * Rewords a CLI message for the editor. Individual flags are replaced only if `run` is given, and not in indented lines, which are program
  * output.
  */
-export function inEditor(text: string, run?: Run): string {
-  const reworded = phrases.reduce((sofar, [pattern, words]) => sofar.replace(pattern, words), text);
+export function rewordForEditor(text: string, run?: MessageSource): string {
+  const reworded = phraseReplacements.reduce((sofar, [pattern, words]) => sofar.replace(pattern, words), text);
   if (run === undefined || !reworded.includes('--')) return reworded;
   const inSentence = (sentence: string) =>
-    sentence.replace(piece, (found) => (/^`?--/.test(found) ? (wordingOf(found, run) ?? found) : found));
+    sentence.replace(flagsOrQuotedTextPattern, (found) => (/^`?--/.test(found) ? (wordingOf(found, run) ?? found) : found));
   return reworded.replace(/^(?! {2}).+/gm, (line) =>
     line
       .split(/(?<=\. )/)
@@ -120,12 +120,12 @@ export function inEditor(text: string, run?: Run): string {
 }
 
 /** Describes the editor's equivalent of these flags. Returns undefined if one of them has none. */
-function wordingOf(flags: string, run: Run): string | undefined {
+function wordingOf(flags: string, run: MessageSource): string | undefined {
   if (run === 'verify') return wordingOf(flags, 'drill') ?? wordingOf(flags, 'race');
   const tool = run === 'drill' ? run : 'race';
   const byPlace = new Map<string, string[]>();
-  for (const [, name = '', given = ''] of flags.matchAll(new RegExp(flag, 'g'))) {
-    const { keyword, setting, words } = (Object.hasOwn(ways[tool], name) && ways[tool][name]) || {};
+  for (const [, name = '', given = ''] of flags.matchAll(new RegExp(flagPattern, 'g'))) {
+    const { keyword, setting, words } = (Object.hasOwn(flagEquivalents[tool], name) && flagEquivalents[tool][name]) || {};
     // Omit a placeholder value such as NAME.
     const shown = /^[A-Z@]*$/.test(given) ? '' : given.replace(/^'(.*)'$/, '$1');
     const isWritten = keyword !== undefined && !(run === 'tests' && setting);
@@ -134,7 +134,7 @@ function wordingOf(flags: string, run: Run): string | undefined {
     const item = isWritten ? lineOf(keyword, shown) : setting && shown;
     byPlace.set(place, [...(byPlace.get(place) ?? []), ...(item ? [`\`${item}\``] : [])]);
   }
-  return enumerated([...byPlace].map(([place, items]) => (items.length > 0 ? `${enumerated(items)} in ${place}` : place)));
+  return joinWithAnd([...byPlace].map(([place, items]) => (items.length > 0 ? `${joinWithAnd(items)} in ${place}` : place)));
 }
 
 /** Formats a flag as a line of a race or drill file, such as `nodes 3`. Keeps the value only if it is a number or a scenario. */
@@ -144,15 +144,15 @@ function lineOf(keyword: string, given: string): string {
 }
 
 /** The fields of a run's events that hold Netsplit's own sentences. */
-const worded = new Set(['reason', 'notes', 'coverage', 'details', 'stopped', 'problems', 'remedy', 'proof', 'caveats']);
+const rewordedFields = new Set(['reason', 'notes', 'coverage', 'details', 'stopped', 'problems', 'remedy', 'proof', 'caveats']);
 
 /**
  * Rewords the `rewordedFields` of a JSON value, recursively. Leaves all other fields unchanged, and any detail that quotes the application.
  */
-export function withEditorWording<Value>(value: Value, run: Run, field = ''): Value {
+export function withEditorWording<Value>(value: Value, run: MessageSource, field = ''): Value {
   if (Array.isArray(value)) return value.map((item) => withEditorWording(item, run, field)) as Value;
   if (typeof value === 'string')
-    return worded.has(field) && !(field === 'details' && value.includes(': ')) ? (inEditor(value, run) as Value) : value;
+    return rewordedFields.has(field) && !(field === 'details' && value.includes(': ')) ? (rewordForEditor(value, run) as Value) : value;
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withEditorWording(item, run, key)])) as Value;
 }

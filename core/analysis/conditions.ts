@@ -1,23 +1,23 @@
 /** Conditions that suppress a finding and need the whole project to decide. A rule lists them in `unless`, as plain data. */
 
-import { apart, OutOfSteps } from '../elixir/step-budget';
+import { OutOfSteps, withSeparateBudget } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
-import { type Answer, type CallSite, keyOf, placeOf, stepAt } from './calls/call-graph';
+import { type CallSite, type ConditionAnswer, placeOf, stepAt, summaryKeyOf } from './calls/call-graph';
 import { isRunByHand } from './processes/entry-points';
-import { onEveryWayTo } from './solver/ways';
-import { changesAlone, expires, holdsNoRows, isRenewedElsewhere } from './stores/local-caches';
-import { isAskedByNoRequest } from './stores/request-state';
-import { isKeyedByCallers, isRunByOneServer, type Written } from './stores/single-writer';
+import { findOnEveryCallPath } from './solver/call-paths';
+import { changesWithoutRowWrite, expiresOrIsShared, holdsNoRows, isRenewedElsewhere } from './stores/local-caches';
+import { isNeededByNoRequest } from './stores/request-state';
+import { isKeyedByCallers, isRunByOneServer, type WriteTarget } from './stores/single-writer';
 import { type Code, onceInCode } from './summaries/project-code';
 
 export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
   | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: CallSite }
   | { readonly unless: 'only scripts run it'; readonly call: CallSite }
-  | ({ readonly unless: 'one server runs it' } & Written)
+  | ({ readonly unless: 'one server runs it' } & WriteTarget)
   | { readonly unless: 'its callers are the keys'; readonly call: CallSite; readonly parameter: number };
 
-export interface Settled {
+export interface ConditionResult {
   /** Whether the condition holds, which suppresses the finding. */
   readonly holds: boolean;
   /** The evidence for the result; `place` locates it. */
@@ -25,48 +25,48 @@ export interface Settled {
   readonly place?: Place;
 }
 
-const known = onceInCode<string, Settled>();
+const conditionMemo = onceInCode<string, ConditionResult>();
 
-export function settle(code: Code, condition: Condition): Settled {
-  const answer = (): Settled => {
+export function checkCondition(code: Code, condition: Condition): ConditionResult {
+  const answer = (): ConditionResult => {
     try {
-      return apart(() => settledBy(answerTo(code, condition)));
+      return withSeparateBudget(() => toConditionResult(answerTo(code, condition)));
     } catch (error) {
       if (error instanceof OutOfSteps) return { holds: true, message: 'The project is too complex to analyse this.' };
       throw error;
     }
   };
-  return known(code, keyOfCondition(condition), answer);
+  return conditionMemo(code, keyOfCondition(condition), answer);
 }
 
 function keyOfCondition(condition: Condition): string {
   const { unless } = condition;
   if ('call' in condition) {
     const { call, ...rest } = condition;
-    return `${keyOf(call.function)} ${call.at} ${stepAt(call).calls} ${JSON.stringify(rest)}`;
+    return `${summaryKeyOf(call.function)} ${call.at} ${stepAt(call).calls} ${JSON.stringify(rest)}`;
   }
   if (!('change' in condition)) return `${unless} ${condition.cache}`;
   // The key omits the position, since equal calls in one clause get the same answer.
-  return `${unless} ${condition.cache} ${keyOf(condition.change.function)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
+  return `${unless} ${condition.cache} ${summaryKeyOf(condition.change.function)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
 }
 
-function settledBy({ holds, because, shows, at }: Answer): Settled {
+function toConditionResult({ holds, because, shows, at }: ConditionAnswer): ConditionResult {
   const message = because ?? shows;
   return { holds, ...(message !== undefined && { message }), ...(at && { place: placeOf(at) }) };
 }
 
-function answerTo(code: Code, condition: Condition): Answer {
+function answerTo(code: Code, condition: Condition): ConditionAnswer {
   switch (condition.unless) {
     case 'the cache expires':
-      return expires(code, condition.cache);
+      return expiresOrIsShared(code, condition.cache);
     case 'the cache holds no rows':
       return holdsNoRows(code, condition.cache);
     case 'other nodes renew the cache':
       return isRenewedElsewhere(code, condition.cache);
     case 'no row is written with it':
-      return changesAlone(code, condition.cache, condition.change);
+      return changesWithoutRowWrite(code, condition.cache, condition.change);
     case 'no other request asks for it':
-      return isAskedByNoRequest(code, condition.cache, condition.change);
+      return isNeededByNoRequest(code, condition.cache, condition.change);
     case 'one server runs it':
       return isRunByOneServer(code, condition);
     case 'its callers are the keys':
@@ -77,7 +77,7 @@ function answerTo(code: Code, condition: Condition): Answer {
 }
 
 /** Whether every call path to the call comes from manually run code, such as a seed script or a Mix task. */
-function isRunByScripts(code: Code, call: CallSite): Answer {
-  const script = onEveryWayTo(code, call, ({ function: fn }) => isRunByHand(code, fn) || undefined);
+function isRunByScripts(code: Code, call: CallSite): ConditionAnswer {
+  const script = findOnEveryCallPath(code, call, ({ function: fn }) => isRunByHand(code, fn) || undefined);
   return script ? { holds: true, because: 'Only a manually run script reaches this code.', at: script } : { holds: false };
 }

@@ -6,17 +6,17 @@ import { knownBehaviours } from '../libraries/functions';
 import type { Range } from '../text/positions';
 import { type CallSite, callSiteOf, placeOf } from './calls/call-graph';
 import type { Condition } from './conditions';
-import { type Entry, isInOwnProcess, isOneOff } from './processes/entry-points';
-import { type Around, type Guard, guardAt, lockOver, namedLockOver, type Section } from './stores/guards';
-import { isSumOf, isWrittenByEveryNode, namesThisNode } from './stores/lost-updates';
-import { mayAskWhoLeads, writerOnEveryNode, writersOf } from './stores/single-writer';
+import { isInOwnProcess, isOneOff, type ProcessEntryPoint } from './processes/entry-points';
+import { type CriticalSection, type Guard, guardAt, lockOver, namedLockOver, type ProjectContext } from './stores/guards';
+import { dependsOnThisNode, isSumOf, isWrittenByEveryNode } from './stores/lost-updates';
+import { mayCheckLeadership, productionEntryPointsOf, writerOnEveryNode } from './stores/single-writer';
 import { type Stake, stakeOfValue } from './stores/stakes';
 import { type Code, codeAround } from './summaries/project-code';
 import { parameterOf } from './values/bindings';
-import { namesProcess } from './values/name-words';
+import { isPidOrRefName } from './values/name-words';
 import { mayComeFrom } from './values/origins';
 
-export interface Race extends Omit<Section, 'reads'> {
+export interface Race extends Omit<CriticalSection, 'reads'> {
   /** The read from a store. With `value` it determines the stake. A claim of a key has no `value`. */
   readonly read?: Call | undefined;
   readonly value?: Expr | undefined;
@@ -30,11 +30,11 @@ export interface Race extends Omit<Section, 'reads'> {
   /** Overrides the stake that is inferred from `read` and `value`. */
   readonly stake?: Stake | undefined;
   /** Selects the requests and jobs that can race at the write. By default, all that reach it can. */
-  readonly meets?: (entry: Entry) => boolean;
+  readonly meets?: (entry: ProcessEntryPoint) => boolean;
 }
 
 /** The fields of a finding that ranking reads or sets. */
-interface Ranked {
+interface RankableFinding {
   readonly severity?: string;
   readonly strict?: boolean;
   readonly silencedBy?: Partial<Guard> | undefined;
@@ -46,7 +46,12 @@ interface Ranked {
  * Returns the finding with `silencedBy` if a guard prevents the race. Otherwise adjusts its severity, and adds related places and the
  * single-writer conditions that suppress it. The severity is unchanged if the race cannot be classified.
  */
-export function ranked<const Finding extends Ranked>(file: FileFacts, project: Around | undefined, race: Race, finding: Finding): Finding {
+export function rankRaceFinding<const Finding extends RankableFinding>(
+  file: FileFacts,
+  project: ProjectContext | undefined,
+  race: Race,
+  finding: Finding,
+): Finding {
   const { write, read, value } = race;
   const call = callSiteOf(file, write);
   const silencedBy = finding.silencedBy ?? guardOf(file, project, race);
@@ -62,7 +67,7 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
   const isGrave = stake && !isMild && racer && !race.isApproximate && (!read || !value || isSumOf(file, value, read));
   const related = [
     ...(finding.related ?? []),
-    ...(isMild ? [{ message: mild[stake.kind], ...stake.at }] : []),
+    ...(isMild ? [{ message: lowStakeMessages[stake.kind], ...stake.at }] : []),
     ...(named ? [guardAt(file, named, 'This may be a lock, but its code does not show one.')] : []),
     ...(other ? [{ ...other, message: 'This does not lock the written row. It helps only if every writer waits for it.' }] : []),
     ...(racer && (isGrave || everyNode) ? [placeOfRacer(racer, isMild ? undefined : stake, racer === everyNode)] : []),
@@ -70,7 +75,7 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
   const unless = [...(finding.unless ?? []), ...(project && !project.package ? oneWriterConditions(file, call, race) : [])];
   return {
     ...finding,
-    ...(isMild || named || other || isNamedOwn(race.key) || (everyNode && mayAskWhoLeads(code, everyNode))
+    ...(isMild || named || other || isNamedLikePid(race.key) || (everyNode && mayCheckLeadership(code, everyNode))
       ? { severity: 'info' }
       : isGrave && { severity: 'warning' }),
     defect: `race ${(read ?? write).callee.start}`,
@@ -80,65 +85,70 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
   };
 }
 
-function guardOf(file: FileFacts, project: Around | undefined, race: Race): Guard | undefined {
+function guardOf(file: FileFacts, project: ProjectContext | undefined, race: Race): Guard | undefined {
   const { read, write, key, checked = read ? [read] : [] } = race;
   if (key && mayComeFrom(file, key, 'self')) return guardAt(file, key, 'Each process writes under its own pid.');
   if (read && isInOwnProcess(file, write) && !isWrittenByEveryNode(codeAround(file, undefined), file, write))
-    return ownProcessOf(file, write);
+    return ownProcessGuardOf(file, write);
   return lockOver(file, project, { ...race, reads: checked });
 }
 
-export const ownProcessOf = (file: FileFacts, write: Call): Guard | undefined =>
+export const ownProcessGuardOf = (file: FileFacts, write: Call): Guard | undefined =>
   isInOwnProcess(file, write) ? guardAt(file, write, 'Only the callbacks of one process run this, one at a time.') : undefined;
 
 /**
  * Suppresses a finding in a Mix task, which is run manually and so does not race. A name like a data migration only lowers the severity.
  */
-export function asOneOff<const Finding extends Ranked>(file: FileFacts, write: Call, finding: Finding): Finding {
+export function downgradeIfOneOff<const Finding extends RankableFinding>(file: FileFacts, write: Call, finding: Finding): Finding {
   const isTask = moduleOf(file, write)?.name.startsWith('Mix.Tasks.');
   if (isTask) return { ...finding, silencedBy: guardAt(file, write, 'Only a manually run Mix task runs this.') };
   return isOneOff(file, write) ? { ...finding, severity: 'info' } : finding;
 }
 
 /** A key that is named like a pid is probably the caller's own. */
-const isNamedOwn = (key: Expr | undefined): boolean => key?.kind === 'variable' && namesProcess(key.name);
+const isNamedLikePid = (key: Expr | undefined): boolean => key?.kind === 'variable' && isPidOrRefName(key.name);
 
 /** Returns the conditions under which only one process writes. Not used for a package, whose callers are unknown. */
 function oneWriterConditions(file: FileFacts, call: CallSite, { write, key, field }: Race): readonly Condition[] {
   const parameter = key && parameterOf(file, key);
   return [
-    { unless: 'one server runs it', call, field, isOfNode: namesThisNode(file, write) },
+    { unless: 'one server runs it', call, field, isOfNode: dependsOnThisNode(file, write) },
     ...(parameter === undefined ? [] : [{ unless: 'its callers are the keys', call, parameter } as const]),
   ];
 }
 
 /** Whether only the callbacks of its own server run a write, and nothing shows that another node or user has such a server for the same data. */
-export function staysInOneServer(file: FileFacts, project: Around | undefined, write: Call): boolean {
+export function staysInOneServer(file: FileFacts, project: ProjectContext | undefined, write: Call): boolean {
   const [code, call] = [codeAround(file, project), callSiteOf(file, write)];
-  if (!call || !isInOwnProcess(file, write) || writersOf(code, call).some(perOf)) return false;
+  if (!call || !isInOwnProcess(file, write) || productionEntryPointsOf(code, call).some(concurrencyUnitOf)) return false;
   return !isWrittenByEveryNode(code, file, write);
 }
 
-const perOf = ({ kind, function: fn }: Entry): string | undefined =>
+const concurrencyUnitOf = ({ kind, function: fn }: ProcessEntryPoint): string | undefined =>
   kind === 'callback' ? knownBehaviours.get(fn.behaviour ?? '')?.per : undefined;
 
 /** Returns a concurrent entry point, such as a request or job, that reaches the write. A job does not race on its own attempt count. */
-function racerOf(code: Code, call: CallSite, { meets }: Race, stake: Stake | undefined): Entry | undefined {
+function racerOf(code: Code, call: CallSite, { meets }: Race, stake: Stake | undefined): ProcessEntryPoint | undefined {
   if (!stake || 'at' in stake) return undefined;
-  return writersOf(code, call).find((entry) => {
-    const per = perOf(entry);
+  return productionEntryPointsOf(code, call).find((entry) => {
+    const per = concurrencyUnitOf(entry);
     return per !== undefined && !(per === 'job' && stake.kind === 'attempts') && (meets?.(entry) ?? true);
   });
 }
 
-const mild = {
+const lowStakeMessages = {
   statistic: 'This is a statistic: no decision in the project depends on it.',
   copy: 'This is a copy: it is made again here.',
 };
 
-const racers: Readonly<Record<string, string>> = { request: 'requests', job: 'jobs', LiveView: 'LiveViews', connection: 'connections' };
+const racerLabels: Readonly<Record<string, string>> = {
+  request: 'requests',
+  job: 'jobs',
+  LiveView: 'LiveViews',
+  connection: 'connections',
+};
 
-const losses: Readonly<Record<string, string>> = {
+const lossMessages: Readonly<Record<string, string>> = {
   money: 'money is lost or counted twice',
   payment: 'one payment is processed twice',
   stock: 'stock is lost or given out twice',
@@ -148,9 +158,11 @@ const losses: Readonly<Record<string, string>> = {
   ownership: 'both become the owner',
 };
 
-function placeOfRacer(entry: Entry, stake: Stake | undefined, isOnEveryNode: boolean) {
-  const who = isOnEveryNode ? 'Every node runs this process' : `Two ${racers[perOf(entry) ?? ''] ?? 'processes'} can run this at once`;
-  const what = stake ? `so ${losses[stake.kind]}` : 'and all write the same data';
+function placeOfRacer(entry: ProcessEntryPoint, stake: Stake | undefined, isOnEveryNode: boolean) {
+  const who = isOnEveryNode
+    ? 'Every node runs this process'
+    : `Two ${racerLabels[concurrencyUnitOf(entry) ?? ''] ?? 'processes'} can run this at once`;
+  const what = stake ? `so ${lossMessages[stake.kind]}` : 'and all write the same data';
   const [call] = entry.through;
   const place = call?.function === entry.function ? placeOf(call) : { path: entry.function.path, range: entry.function.places.name };
   return { message: `${who}, ${what}.`, ...place };

@@ -10,7 +10,7 @@ export interface Delimiters {
   readonly depth: number;
 }
 
-interface Open {
+interface OpenDelimiter {
   readonly opener: string;
   readonly closer: string;
   readonly at: number;
@@ -34,12 +34,12 @@ function stringToken(closer: string, interpolates: boolean): RegExp {
 }
 
 export function matchDelimiters(text: string): Delimiters {
-  const stack: Open[] = [];
+  const stack: OpenDelimiter[] = [];
   let depth = 0;
   /** The first plain string that runs over a line end: after a missing quote, every later quote is paired with the wrong one. */
-  let multiline: Open | undefined;
+  let multiline: OpenDelimiter | undefined;
   const failed = (at: number, what: string): Delimiters => ({ depth, problem: { kind: 'syntax', at, cause: `syntax error: ${what}` } });
-  const unclosed = ({ at, opener, closer }: Open): Delimiters => failed(at, `\`${opener}\` has no closing \`${closer}\``);
+  const unclosed = ({ at, opener, closer }: OpenDelimiter): Delimiters => failed(at, `\`${opener}\` has no closing \`${closer}\``);
 
   for (let position = 0; ; ) {
     const open = stack.at(-1);

@@ -2,14 +2,14 @@
 
 import type { FileFacts } from './facts';
 import { children, type Expr } from './ir';
-import { type Lowered, lower } from './lower';
+import { type LoweredFile, lower } from './lower';
 import { loadParser } from './parser';
 import { type PackedTree, unpack } from './read';
-import type { Expanding } from './scope';
-import { step } from './step-budget';
+import type { MacroContext } from './scope';
+import { countSteps } from './step-budget';
 
 /** Extracts the facts of a file. Never throws: broken source yields fewer facts. */
-export type Extract = (path: string, text: string, expanding?: Expanding) => FileFacts;
+export type Extract = (path: string, text: string, expanding?: MacroContext) => FileFacts;
 
 /** Loads the grammar, once per process or worker. `treeOf` lets the caller supply an already parsed tree. */
 export async function createExtractor(treeOf = (text: string, parse: (text: string) => PackedTree) => parse(text)): Promise<Extract> {
@@ -17,10 +17,10 @@ export async function createExtractor(treeOf = (text: string, parse: (text: stri
   return (path, text, expanding) => extract(treeOf(text, pack), path, text, expanding);
 }
 
-const extract = (tree: PackedTree, path: string, text: string, expanding?: Expanding): FileFacts =>
+const extract = (tree: PackedTree, path: string, text: string, expanding?: MacroContext): FileFacts =>
   factsOf(path, text, lower(unpack(tree), text, expanding));
 
-export const factsOf = (path: string, text: string, lowered: Lowered): FileFacts => new Facts(path, text, lowered);
+export const factsOf = (path: string, text: string, lowered: LoweredFile): FileFacts => new Facts(path, text, lowered);
 
 /** This is a class because V8 stores an object literal with getters as a hash table, and every query reads this object. */
 class Facts implements FileFacts {
@@ -38,7 +38,7 @@ class Facts implements FileFacts {
   readonly tooDeepAt: number | undefined;
   private knownParents: Int32Array | undefined;
 
-  constructor(path: string, text: string, lowered: Lowered) {
+  constructor(path: string, text: string, lowered: LoweredFile) {
     this.path = path;
     this.text = text;
     this.modules = lowered.modules;
@@ -54,7 +54,7 @@ class Facts implements FileFacts {
   }
 
   get exprs(): readonly Expr[] {
-    step(this.byId.length);
+    countSteps(this.byId.length);
     return this.byId;
   }
 

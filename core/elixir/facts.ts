@@ -7,8 +7,8 @@ import { answerOf, type Memo, memoOf } from '../incremental/reads';
 import { knownBehaviours } from '../libraries/functions';
 import type { Range } from '../text/positions';
 import type { Call, Capture, Clause, Expr } from './ir';
-import type { Brought } from './scope';
-import { step } from './step-budget';
+import type { UseExpansion } from './scope';
+import { countSteps } from './step-budget';
 
 /** A function as `Module.function/arity`, such as `:rpc.call/4`. Without `/arity`, it matches every arity. */
 export type Mfa = string;
@@ -46,11 +46,11 @@ export interface FileFacts {
 }
 
 /** A module or function clause. Its expressions have consecutive ids, from `ids.start` up to but excluding `ids.end`. */
-export interface Part {
+export interface CodeUnit {
   readonly ids: Range;
 }
 
-export interface ModuleDef extends Part {
+export interface ModuleDef extends CodeUnit {
   /** The full name, such as `App.Cluster.Leader`. */
   readonly name: string;
   readonly range: Range;
@@ -66,11 +66,11 @@ export interface ModuleDef extends Part {
   readonly struct?: ReadonlyMap<string, Expr | undefined>;
   /** Whether the module appears to define a database schema: it uses a `….Schema` module, or calls a macro such as Ecto's `schema`. */
   readonly schema: boolean;
-  readonly imports: Brought['imports'];
+  readonly imports: UseExpansion['imports'];
   /** The aliases declared in the module's own body. */
-  readonly aliases: Brought['aliases'];
+  readonly aliases: UseExpansion['aliases'];
   /** The functions that the project's macros inject into this module. */
-  readonly inherited: Brought['functions'];
+  readonly inherited: UseExpansion['functions'];
   /** Expressions in the module's body outside of functions: macro calls with blocks, attribute writes. */
   readonly body: readonly Expr[];
 }
@@ -89,7 +89,7 @@ export interface FunctionDef {
   readonly nameRange: Range;
 }
 
-export interface FunctionClause extends Part {
+export interface FunctionClause extends CodeUnit {
   readonly def: FunctionDef;
   /** Patterns (with defaults removed), guard and body; the range is the whole `def … end`. */
   readonly clause: Clause;
@@ -107,30 +107,30 @@ export interface Comment {
 }
 
 /** Returns the expressions of a module, a function clause or the whole file, ordered by id. */
-export function exprsIn(file: FileFacts, about: Part | FileFacts): readonly Expr[] {
+export function exprsIn(file: FileFacts, about: CodeUnit | FileFacts): readonly Expr[] {
   if (!('ids' in about)) return about.exprs;
   const { ids } = about;
-  step(ids.end - ids.start);
+  countSteps(ids.end - ids.start);
   return file.byId.slice(ids.start, ids.end);
 }
 
-export const callsIn = (file: FileFacts, part: Part): readonly Call[] => exprsIn(file, part).filter((e) => e.kind === 'call');
+export const callsIn = (file: FileFacts, part: CodeUnit): readonly Call[] => exprsIn(file, part).filter((e) => e.kind === 'call');
 
 /** Returns the calls to any of `functions`, in source order. `within` limits the search to a module or function clause. */
-export function callsTo(file: FileFacts, functions: readonly Mfa[], within?: Part): readonly Call[] {
+export function callsTo(file: FileFacts, functions: readonly Mfa[], within?: CodeUnit): readonly Call[] {
   const found: Call[] = [];
   for (const mfa of functions) {
     const slash = mfa.lastIndexOf('/');
     const name = slash < 0 ? mfa : mfa.slice(0, slash);
     const arity = slash < 0 ? undefined : Number(mfa.slice(slash + 1));
     const calls = file.calls.get(name) ?? [];
-    for (let at = within ? firstFrom(calls, within.ids.start, (call) => call.id) : 0; at < calls.length; at++) {
+    for (let at = within ? lowerBoundIndex(calls, within.ids.start, (call) => call.id) : 0; at < calls.length; at++) {
       const call = calls[at] as Call;
       if (within && call.id >= within.ids.end) break;
       if (arity === undefined || call.args.length === arity) found.push(call);
     }
   }
-  step(1 + found.length);
+  countSteps(1 + found.length);
   return functions.length > 1 ? found.sort((a, b) => a.range.start - b.range.start || a.id - b.id) : found;
 }
 
@@ -139,7 +139,7 @@ export const ownCallsTo = (file: FileFacts, functions: readonly Mfa[], module: M
   callsTo(file, functions, module).filter((call) => moduleOf(file, call) === module);
 
 /** Binary search: returns the index of the first item whose key is at least `least`. `items` must be sorted by key. */
-export function firstFrom<Item>(items: readonly Item[], least: number, keyOf: (item: Item) => number): number {
+export function lowerBoundIndex<Item>(items: readonly Item[], least: number, keyOf: (item: Item) => number): number {
   let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -151,7 +151,7 @@ export function firstFrom<Item>(items: readonly Item[], least: number, keyOf: (i
 
 /** Returns the parent of `e`, or undefined at the root of a function clause, module body or script. */
 export function parentOf(file: FileFacts, e: Expr): Expr | undefined {
-  step();
+  countSteps();
   const id = file.parents[e.id];
   return id === undefined || id < 0 ? undefined : file.byId[id];
 }
@@ -172,12 +172,12 @@ export function enclosing<Kind extends Expr['kind']>(
 }
 
 /** Yields each ancestor of `e`, innermost first, paired with its child on the path to `e`. */
-export function* stepsUpFrom(file: FileFacts, e: Expr): Generator<readonly [above: Expr, below: Expr]> {
+export function* ancestorPairsOf(file: FileFacts, e: Expr): Generator<readonly [above: Expr, below: Expr]> {
   for (let below = e, above = parentOf(file, e); above; below = above, above = parentOf(file, above)) yield [above, below];
 }
 
 export const isInGuard = (file: FileFacts, e: Expr): boolean =>
-  [...stepsUpFrom(file, e)].some(([above, below]) => above.kind === 'clause' && above.guard === below);
+  [...ancestorPairsOf(file, e)].some(([above, below]) => above.kind === 'clause' && above.guard === below);
 
 /** Whether `e` is inside `&(…)`, where Elixir allows neither a second statement nor another capture. */
 export const isInCapture = (file: FileFacts, e: Expr): boolean =>
@@ -185,17 +185,17 @@ export const isInCapture = (file: FileFacts, e: Expr): boolean =>
 
 /** Returns the function clause that contains `e`, or undefined in a module body or script. */
 export function functionClauseOf(file: FileFacts, e: Expr): FunctionClause | undefined {
-  step();
-  return placesOf(file).clauses[e.id];
+  countSteps();
+  return enclosingDefinitionsOf(file).clauses[e.id];
 }
 
 /** The innermost function clause and module around each expression, indexed by `Expr.id`. */
-interface Places {
+interface EnclosingDefinitions {
   readonly clauses: readonly (FunctionClause | undefined)[];
   readonly modules: readonly (ModuleDef | undefined)[];
 }
 
-const placesOf = onceFor((file: FileFacts): Places => {
+const enclosingDefinitionsOf = onceFor((file: FileFacts): EnclosingDefinitions => {
   const clauses = new Array<FunctionClause | undefined>(file.byId.length).fill(undefined);
   const modules = new Array<ModuleDef | undefined>(file.byId.length).fill(undefined);
   // Fill from the outside in, so that the innermost wins. Modules are listed outermost first, but clauses innermost first.
@@ -211,8 +211,8 @@ export function isProcess(module: ModuleDef): boolean {
 
 /** Returns the innermost module that contains `e`. */
 export function moduleOf(file: FileFacts, e: Expr): ModuleDef | undefined {
-  step();
-  return placesOf(file).modules[e.id];
+  countSteps();
+  return enclosingDefinitionsOf(file).modules[e.id];
 }
 
 const modulesByName = onceFor((file: FileFacts) => groupBy(file.modules, (module) => module.name));
@@ -226,7 +226,7 @@ const functionsByName = onceFor((module: ModuleDef) => groupBy(module.functions,
 
 /** Returns the module's own function that accepts `arity` arguments, taking defaults into account. */
 export function findFunction(module: ModuleDef, name: string, arity: number): FunctionDef | undefined {
-  step();
+  countSteps();
   return functionsByName(module)
     .get(name)
     ?.find((def) => def.minArity <= arity && arity <= def.arity);
@@ -261,21 +261,21 @@ export const atomsIn = onceFor(
     new Set(exprsIn(file, module).flatMap((e) => (e.kind === 'atom' ? [e.value] : []))),
 );
 
-const byStart = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => range.start));
+const exprsByStart = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => range.start));
 
 /** Returns the expressions that have exactly this range. */
 export function exprsAt(file: FileFacts, { start, end }: Range): readonly Expr[] {
   return (
-    byStart(file)
+    exprsByStart(file)
       .get(start)
       ?.filter(({ range }) => range.end === end) ?? []
   );
 }
 
-const byCallee = onceFor((file: FileFacts) => groupBy([...file.calls.values()].flat(), ({ callee }) => callee.start));
+const callsByCalleeStart = onceFor((file: FileFacts) => groupBy([...file.calls.values()].flat(), ({ callee }) => callee.start));
 
 /** The calls whose name begins at an offset. */
-export const callsAt = (file: FileFacts, start: number): readonly Call[] => byCallee(file).get(start) ?? [];
+export const callsAt = (file: FileFacts, start: number): readonly Call[] => callsByCalleeStart(file).get(start) ?? [];
 
 /** Groups items by key, preserving their order. */
 export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {

@@ -32,22 +32,22 @@ const literalKinds: Partial<Record<NodeKind, HighlightKind>> = {
   string: 'string',
 };
 
-const definitions: ReadonlySet<string> = new Set('def defp defmacro defmacrop defguard defguardp defdelegate defn defnp'.split(' '));
+const definitionKeywords: ReadonlySet<string> = new Set('def defp defmacro defmacrop defguard defguardp defdelegate defn defnp'.split(' '));
 
 /** Macros and special forms whose calls are highlighted as keywords. */
 const keywordCalls: ReadonlySet<string> = new Set([
-  ...definitions,
+  ...definitionKeywords,
   ...'defmodule defprotocol defimpl defstruct defexception defoverridable alias import require use'.split(' '),
   ...'case cond for if unless with receive try raise reraise throw quote unquote unquote_splicing super'.split(' '),
 ]);
 
-const documentation: ReadonlySet<string> = new Set(['doc', 'moduledoc', 'typedoc']);
+const docAttributes: ReadonlySet<string> = new Set(['doc', 'moduledoc', 'typedoc']);
 
 /** The tree has no nodes for reserved words: they are in the text between the children of a node. */
 const reservedWord = /\b(?:after|and|catch|do|else|end|fn|in|not|or|rescue|when)\b/g;
 
 /** Sets a node's highlight from its context, such as `function` for an identifier that is called. The first assignment wins. */
-type Assign = (node: SyntaxNode | undefined, kind: HighlightKind) => void;
+type AssignHighlight = (node: SyntaxNode | undefined, kind: HighlightKind) => void;
 
 export async function createHighlighter(): Promise<Highlighter> {
   const { read } = await loadParser();
@@ -59,7 +59,7 @@ function highlight({ root, comments }: SyntaxTree, text: string): readonly Highl
   const characters = new Uint8Array(text.length);
   const mark = (start: number, end: number, kind: HighlightKind) => characters.fill(highlightKinds.indexOf(kind) + 1, start, end);
   const assigned = new Map<SyntaxNode, HighlightKind>();
-  const assign: Assign = (node, kind) => {
+  const assign: AssignHighlight = (node, kind) => {
     if (node && !assigned.has(node)) assigned.set(node, kind);
   };
 
@@ -84,7 +84,7 @@ function highlight({ root, comments }: SyntaxTree, text: string): readonly Highl
     markBetweenChildren(at, node.end, kind);
   }
   for (const { start, end } of comments) mark(start, end, 'comment');
-  return runsOf(characters);
+  return highlightRunsOf(characters);
 }
 
 function ownKind(node: SyntaxNode, text: string): HighlightKind | undefined {
@@ -93,7 +93,7 @@ function ownKind(node: SyntaxNode, text: string): HighlightKind | undefined {
   return literalKinds[node.kind];
 }
 
-function assignBelow(node: SyntaxNode, kind: HighlightKind | undefined, text: string, assign: Assign): void {
+function assignBelow(node: SyntaxNode, kind: HighlightKind | undefined, text: string, assign: AssignHighlight): void {
   const [first, second] = node.kids;
   if (!first) return;
   if (node.kind === 'call') assignInCall(first, second, text, assign);
@@ -107,11 +107,11 @@ function assignBelow(node: SyntaxNode, kind: HighlightKind | undefined, text: st
   }
 }
 
-function assignInCall(target: SyntaxNode, args: SyntaxNode | undefined, text: string, assign: Assign): void {
+function assignInCall(target: SyntaxNode, args: SyntaxNode | undefined, text: string, assign: AssignHighlight): void {
   if (target.kind === 'identifier') {
     const name = textOf(target, text);
     assign(target, keywordCalls.has(name) ? 'keyword' : 'function');
-    if (definitions.has(name)) assign(definedName(args?.kids[0], text), 'function');
+    if (definitionKeywords.has(name)) assign(definedName(args?.kids[0], text), 'function');
     return;
   }
   const [receiver, name] = target.kids;
@@ -130,23 +130,23 @@ function definedName(head: SyntaxNode | undefined, text: string): SyntaxNode | u
 }
 
 /** Documentation is shown as a comment, as other grammars of Elixir do. */
-function assignInAttribute(operand: SyntaxNode, text: string, assign: Assign): void {
+function assignInAttribute(operand: SyntaxNode, text: string, assign: AssignHighlight): void {
   const [name, args] = operand.kind === 'call' ? operand.kids : [operand];
   if (name?.kind !== 'identifier') return;
   assign(name, 'attribute');
   const value = args?.kids[0];
-  if (value && literalKinds[value.kind] === 'string' && documentation.has(textOf(name, text))) assign(value, 'comment');
+  if (value && literalKinds[value.kind] === 'string' && docAttributes.has(textOf(name, text))) assign(value, 'comment');
 }
 
 /** While code is being typed, the parser leaves the parts of an unfinished call or string side by side. */
-function assignInBrokenCode({ kids }: SyntaxNode, text: string, assign: Assign): void {
+function assignInBrokenCode({ kids }: SyntaxNode, text: string, assign: AssignHighlight): void {
   for (const kid of kids) {
     if (kid.kind === 'identifier' && keywordCalls.has(textOf(kid, text))) assign(kid, 'keyword');
     else if (kid.kind === 'other' && kid.kids.length === 0 && text[kid.start - 1] === '"') assign(kid, 'string');
   }
 }
 
-function runsOf(characters: Uint8Array): readonly Highlight[] {
+function highlightRunsOf(characters: Uint8Array): readonly Highlight[] {
   const runs: Highlight[] = [];
   for (let start = 0, end = 1; start < characters.length; start = end++) {
     while (characters[end] === characters[start]) end++;

@@ -19,58 +19,58 @@ export const depthLimit = limits.nesting.most;
  * The fields of every expression. Set optional fields to undefined rather than omitting them: property access is faster when all objects of
  * a kind have the same shape.
  */
-interface Base {
+interface ExprBase {
   /** The expression's index in `FileFacts.byId`. Ids are assigned in the order of lowering. */
   readonly id: number;
   readonly range: Range;
 }
 
-export interface Atom extends Base {
+export interface Atom extends ExprBase {
   readonly kind: 'atom';
   /** The atom's text without the colon. `nil`, `true` and `false` are atoms too. */
   readonly value: string;
 }
 /** A module: `name` is the full name with aliases and nesting resolved (`App.Time`). */
-export interface Alias extends Base {
+export interface Alias extends ExprBase {
   readonly kind: 'alias';
   readonly name: string;
 }
-export interface NumberLiteral extends Base {
+export interface NumberLiteral extends ExprBase {
   readonly kind: 'integer' | 'float';
   readonly value: number;
 }
-export interface StringLiteral extends Base {
+export interface StringLiteral extends ExprBase {
   readonly kind: 'string' | 'charlist';
   /** Literal text and interpolated expressions in order; one string for a plain literal. */
   readonly parts: readonly (string | Expr)[];
 }
-export interface Sigil extends Base {
+export interface Sigil extends ExprBase {
   readonly kind: 'sigil';
   readonly name: string;
   readonly text: string;
   readonly modifiers: string;
   readonly parts: readonly Expr[];
 }
-export interface Variable extends Base {
+export interface Variable extends ExprBase {
   readonly kind: 'variable';
   /** The variable's name. Capture placeholders are variables too, named `&1`, `&2`, … */
   readonly name: string;
 }
 /** A read of a module attribute, `@name`. */
-export interface Attribute extends Base {
+export interface Attribute extends ExprBase {
   readonly kind: 'attribute';
   readonly name: string;
 }
-export interface AttributeWrite extends Base {
+export interface AttributeWrite extends ExprBase {
   readonly kind: 'attribute-write';
   readonly name: string;
   readonly value: Expr;
 }
-export interface Tuple extends Base {
+export interface Tuple extends ExprBase {
   readonly kind: 'tuple';
   readonly items: readonly Expr[];
 }
-export interface List extends Base {
+export interface List extends ExprBase {
   readonly kind: 'list';
   /** Entries of a keyword list are `Pair`s, with atoms as keys. */
   readonly items: readonly Expr[];
@@ -79,12 +79,12 @@ export interface List extends Base {
   /** Whether this is a keyword list without brackets, as in `f(x, key: 1)`. */
   readonly bare?: boolean | undefined;
 }
-export interface Pair extends Base {
+export interface Pair extends ExprBase {
   readonly kind: 'pair';
   readonly key: Expr;
   readonly value: Expr;
 }
-export interface MapExpr extends Base {
+export interface MapExpr extends ExprBase {
   readonly kind: 'map';
   readonly pairs: readonly Pair[];
   /** The module of `%Struct{}`, or a variable in a pattern. */
@@ -93,36 +93,36 @@ export interface MapExpr extends Base {
   readonly base?: Expr | undefined;
 }
 /** A binary operator such as `+` or `and`. `=`, `<-` and `|>` become `Match`, `Arrow` and `Call` instead. For `<<…>>`, see `Bitstring`. */
-export interface Binary extends Base {
+export interface Binary extends ExprBase {
   readonly kind: 'binary';
   readonly operator: string;
   readonly left: Expr;
   readonly right: Expr;
   readonly operatorRange: Range;
 }
-export interface Unary extends Base {
+export interface Unary extends ExprBase {
   readonly kind: 'unary';
   readonly operator: string;
   readonly operand: Expr;
 }
-export interface Bitstring extends Base {
+export interface Bitstring extends ExprBase {
   readonly kind: 'bitstring';
   readonly items: readonly Expr[];
 }
 /** `subject.name` without parentheses, where the subject is not a module. */
-export interface Field extends Base {
+export interface Field extends ExprBase {
   readonly kind: 'field';
   readonly subject: Expr;
   readonly name: string;
 }
 /** A bracket lookup, `subject[key]`. */
-export interface Access extends Base {
+export interface Access extends ExprBase {
   readonly kind: 'access';
   readonly subject: Expr;
   readonly key: Expr;
 }
 /** A call of a named function or macro. */
-export interface Call extends Base {
+export interface Call extends ExprBase {
   readonly kind: 'call';
   /**
    * The resolved module, such as `GenServer`, `:rpc` or `App.Store`. It is `Kernel` for auto-imported functions, and the enclosing module
@@ -152,7 +152,7 @@ export interface Call extends Base {
   readonly blocks?: readonly Block[] | undefined;
 }
 /** A capture of a named function, `&Mod.fun/2`. A capture with placeholders, `&(&1 + 1)`, is an `Fn`. */
-export interface Capture extends Base {
+export interface Capture extends ExprBase {
   readonly kind: 'capture';
   readonly module?: string | undefined;
   readonly receiver?: Expr | undefined;
@@ -160,47 +160,47 @@ export interface Capture extends Base {
   readonly arity: number;
 }
 /** A call of an anonymous function, `fun.(args)`. */
-export interface Apply extends Base {
+export interface Apply extends ExprBase {
   readonly kind: 'apply';
   readonly fun: Expr;
   readonly args: readonly Expr[];
 }
-export interface Match extends Base {
+export interface Match extends ExprBase {
   readonly kind: 'match';
   readonly pattern: Expr;
   readonly value: Expr;
 }
-export interface Block extends Base {
+export interface Block extends ExprBase {
   readonly kind: 'block';
   readonly body: readonly Expr[];
   /** For a block in `Call.blocks`, its keyword: `do`, `else`, `rescue`, `catch` or `after`. */
   readonly keyword?: string | undefined;
 }
 /** One clause of `fn`, `case`, `receive`, `rescue`, …: patterns, guard, body. */
-export interface Clause extends Base {
+export interface Clause extends ExprBase {
   readonly kind: 'clause';
   readonly patterns: readonly Expr[];
   readonly guard?: Expr | undefined;
   readonly body: Expr;
 }
-export interface Fn extends Base {
+export interface Fn extends ExprBase {
   readonly kind: 'fn';
   readonly clauses: readonly Clause[];
   /** Whether the function is written as `&(…)`. Its parameters are then `&1`, `&2`, … */
   readonly capture: boolean;
 }
-export interface Case extends Base {
+export interface Case extends ExprBase {
   readonly kind: 'case';
   readonly subject: Expr;
   readonly clauses: readonly Clause[];
 }
-export interface Cond extends Base {
+export interface Cond extends ExprBase {
   readonly kind: 'cond';
   /** Each clause has its condition in `patterns[0]`. */
   readonly clauses: readonly Clause[];
 }
 /** An `if` or `unless`. The branches of `unless` are swapped, so `consequent` always runs when the condition is truthy. */
-export interface If extends Base {
+export interface If extends ExprBase {
   readonly kind: 'if';
   readonly condition: Expr;
   readonly consequent?: Expr | undefined;
@@ -208,26 +208,26 @@ export interface If extends Base {
   readonly unless: boolean;
 }
 /** `pattern <- value` in `with` and `for`. */
-export interface Arrow extends Base {
+export interface Arrow extends ExprBase {
   readonly kind: 'arrow';
   readonly pattern: Expr;
   readonly guard?: Expr | undefined;
   readonly value: Expr;
 }
 /** A `with`. `steps` are the expressions before `do`, and `otherwise` has the `else` clauses. */
-export interface With extends Base {
+export interface With extends ExprBase {
   readonly kind: 'with';
   readonly steps: readonly Expr[];
   readonly body: Expr;
   readonly otherwise: readonly Clause[];
 }
-export interface Receive extends Base {
+export interface Receive extends ExprBase {
   readonly kind: 'receive';
   readonly clauses: readonly Clause[];
   readonly after?: { readonly timeout: Expr; readonly body: Expr } | undefined;
 }
 /** A `try`, or a function body with `rescue`, `catch`, `else` or `after`. `otherwise` has the `else` clauses. */
-export interface Try extends Base {
+export interface Try extends ExprBase {
   readonly kind: 'try';
   readonly body: Expr;
   readonly rescue: readonly Clause[];
@@ -235,7 +235,7 @@ export interface Try extends Base {
   readonly otherwise: readonly Clause[];
   readonly after?: Expr | undefined;
 }
-export interface For extends Base {
+export interface For extends ExprBase {
   readonly kind: 'for';
   /** Generators are `Arrow`s, the rest are filters and matches. */
   readonly steps: readonly Expr[];
@@ -246,11 +246,11 @@ export interface For extends Base {
   readonly clauses: readonly Clause[];
 }
 /** A `quote` block. Its contents are omitted, because they do not run here. */
-export interface Quote extends Base {
+export interface Quote extends ExprBase {
   readonly kind: 'quote';
 }
 /** Code that could not be lowered, such as a syntax error, an interpolated atom or nesting beyond `depthLimit`. */
-export interface Unknown extends Base {
+export interface Unknown extends ExprBase {
   readonly kind: 'unknown';
   readonly children: readonly Expr[];
 }
@@ -441,7 +441,7 @@ export const calledName = (e: Expr): string => (e.kind === 'call' || e.kind === 
 export const isEnumeration = (e: Expr): boolean => e.kind === 'for' || (e.kind === 'call' && /^(?:Enum|Stream)$/.test(e.module ?? ''));
 
 /** Whether `e` or any of its descendants has one of the given kinds. */
-export function hasPart(e: Expr, ...kinds: readonly Expr['kind'][]): boolean {
+export function containsKind(e: Expr, ...kinds: readonly Expr['kind'][]): boolean {
   for (const { kind } of descendants(e)) if (kinds.includes(kind)) return true;
   return false;
 }

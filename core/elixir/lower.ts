@@ -10,19 +10,19 @@ import type { Expr } from './ir';
 import { clauses, stabClause } from './lowering/blocks';
 import { lowerCall } from './lowering/calls';
 import { IrBuilder, rangeOf } from './lowering/ir-builder';
-import { keywordName, list, map, pair, quotedAtom, sigil, stringParts } from './lowering/literals';
+import { keywordName, lowerList, lowerMap, lowerPair, lowerSigil, quotedAtom, stringParts } from './lowering/literals';
 import { lowerScript } from './lowering/modules';
-import { dot, identifier } from './lowering/names';
+import { lowerDottedAlias, lowerIdentifier } from './lowering/names';
 import { binaryOperator, unaryOperator } from './lowering/operators';
 import type { SyntaxNode, SyntaxTree } from './node';
-import { type Expanding, expandAlias, inner, type Scope } from './scope';
+import { expandAlias, type MacroContext, nestedScope, type Scope } from './scope';
 
-export type Lowered = Pick<
+export type LoweredFile = Pick<
   FileFacts,
   'modules' | 'script' | 'comments' | 'calls' | 'captures' | 'exprs' | 'owners' | 'broken' | 'errorAt' | 'tooDeepAt'
 >;
 
-export function lower({ root, comments, broken, errorAt }: SyntaxTree, text: string, expanding: Expanding = {}): Lowered {
+export function lower({ root, comments, broken, errorAt }: SyntaxTree, text: string, expanding: MacroContext = {}): LoweredFile {
   const ir = new IrBuilder(text, lowerNode, expanding);
   const script = lowerScript(ir, root);
   const { modules, calls, captures, exprs, owners, tooDeepAt } = ir;
@@ -34,7 +34,7 @@ function lowerNode(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr | undefi
   const range = rangeOf(node);
   switch (node.kind) {
     case 'identifier':
-      return identifier(ir, node, range, scope);
+      return lowerIdentifier(ir, node, range, scope);
     case 'call':
       return lowerCall(ir, node, range, scope, undefined);
     case 'binary_operator':
@@ -63,27 +63,27 @@ function lowerNode(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr | undefi
     case 'charlist':
       return ir.add({ kind: node.kind, parts: stringParts(ir, node, scope), range, id: ir.exprs.length });
     case 'sigil':
-      return sigil(ir, node, range, scope);
+      return lowerSigil(ir, node, range, scope);
     case 'tuple':
     case 'bitstring':
       return ir.add({ kind: node.kind, items: ir.values(node.kids, scope), range, id: ir.exprs.length });
     case 'list':
-      return list(ir, node, range, scope);
+      return lowerList(ir, node, range, scope);
     case 'map':
-      return map(ir, node, range, scope);
+      return lowerMap(ir, node, range, scope);
     case 'keywords': {
-      const items = node.kids.map((kid) => pair(ir, kid, scope));
+      const items = node.kids.map((kid) => lowerPair(ir, kid, scope));
       return ir.add({ kind: 'list', items, tail: undefined, bare: true, range, id: ir.exprs.length });
     }
     case 'pair':
-      return pair(ir, node, scope);
+      return lowerPair(ir, node, scope);
     case 'access_call': {
       const [subject, key] = node.kids;
       if (!subject || !key) return ir.unknown(node);
       return ir.add({ kind: 'access', subject: ir.value(subject, scope), key: ir.value(key, scope), range, id: ir.exprs.length });
     }
     case 'dot':
-      return dot(ir, node, range, scope);
+      return lowerDottedAlias(ir, node, range, scope);
     case 'block':
       return node.kids.some((kid) => kid.kind === 'stab_clause')
         ? ir.add({ kind: 'fn', clauses: clauses(ir, node.kids, scope), capture: false, range, id: ir.exprs.length })
@@ -98,7 +98,7 @@ function lowerNode(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr | undefi
     default:
       return ir.unknown(
         node,
-        node.kids.flatMap((kid) => ir.expr(kid, inner(scope)) ?? []),
+        node.kids.flatMap((kid) => ir.expr(kid, nestedScope(scope)) ?? []),
       );
   }
 }

@@ -4,7 +4,7 @@ import { Edit, Language, type Node, type ParseOptions, Parser, type Point, type 
 import runtime from 'web-tree-sitter/web-tree-sitter.wasm';
 import { changeBetween } from '../text/positions';
 import type { SyntaxTree } from './node';
-import { createReader, type PackedTree, type Subtrees, unpack, type Walker } from './read';
+import { type CursorExports, createReader, type PackedTree, type Subtrees, unpack } from './read';
 import elixir from './tree-sitter-elixir/grammar.wasm';
 
 export interface ElixirParser {
@@ -15,7 +15,7 @@ export interface ElixirParser {
   parse(text: string): Tree;
 }
 
-interface Parsed {
+interface ParsedText {
   readonly text: string;
   readonly tree: Tree;
   readonly subtrees: Subtrees;
@@ -33,12 +33,12 @@ const surplusSeparators = [
   /(?<=\()(?<=^(?:[^#\n]{0,200}\bfn)?[ \t]{0,80}\()\s+/gm,
 ];
 
-let loading: Promise<ElixirParser> | undefined;
+let parserPromise: Promise<ElixirParser> | undefined;
 
 /** Loads the parser with its grammar, once per process or worker. */
 export async function loadParser(): Promise<ElixirParser> {
-  loading ??= load();
-  return loading;
+  parserPromise ??= load();
+  return parserPromise;
 }
 
 async function load(): Promise<ElixirParser> {
@@ -49,7 +49,7 @@ async function load(): Promise<ElixirParser> {
   const parser = new Parser();
   parser.setLanguage(language);
   // `Parser.init` has turned `module` into the WebAssembly module, with all its exported functions.
-  const readTree = createReader(module as unknown as Walker, language);
+  const readTree = createReader(module as unknown as CursorExports, language);
 
   function parse(text: string): Tree {
     const tree = parser.parse(text);
@@ -58,10 +58,10 @@ async function load(): Promise<ElixirParser> {
   }
 
   /** The last text without syntax errors, whose tree is reused for incremental parsing. */
-  let last: Parsed | undefined;
+  let last: ParsedText | undefined;
 
   /** Parses incrementally, reusing the nodes of `old` outside the change and the text's tail. Returns undefined if `options` cancels it. */
-  function reparse(old: Parsed, text: string, { start, oldEnd, newEnd }: Change, options?: ParseOptions): Tree | undefined {
+  function reparse(old: ParsedText, text: string, { start, oldEnd, newEnd }: Change, options?: ParseOptions): Tree | undefined {
     const edited = old.tree.copy();
     const points = {
       startPosition: pointAt(text, start),
@@ -93,7 +93,7 @@ async function load(): Promise<ElixirParser> {
       const next = definitionAfter(text, reach);
       const end = definitionAfter(text, next);
       if (end === text.length) break;
-      const tree = reparse(last, text, upTo(end), whileReusing(end, text.length));
+      const tree = reparse(last, text, upTo(end), cancelUnlessReusing(end, text.length));
       if (!tree) break;
       reach = endOfErrors(tree.rootNode, text.trimEnd().length);
       if (reach < next) return tree;
@@ -126,7 +126,7 @@ async function load(): Promise<ElixirParser> {
 }
 
 /** Returns options that cancel a parse if it reuses few nodes between these offsets, a sign of a far-reaching error. */
-function whileReusing(start: number, end: number): ParseOptions {
+function cancelUnlessReusing(start: number, end: number): ParseOptions {
   let steps = 0;
   return {
     // Called every 100 parser steps, or about every 200 characters without reuse. `currentOffset` is in bytes of UTF-16.
@@ -149,11 +149,11 @@ function endOfErrors(root: Node, endOfCode: number): number {
   return end;
 }
 
-const definition = / {0,40}defp? /y;
+const definitionLinePattern = / {0,40}defp? /y;
 
 function isDefinitionAt(text: string, lineStart: number): boolean {
-  definition.lastIndex = lineStart;
-  return definition.test(text);
+  definitionLinePattern.lastIndex = lineStart;
+  return definitionLinePattern.test(text);
 }
 
 /** Returns the start of the nearest `def` or `defp` line above the line of `offset`, or 0 if there is none. */

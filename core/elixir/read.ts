@@ -9,7 +9,7 @@ import type { Language, Tree } from 'web-tree-sitter';
 import { type NodeKind, nodeKinds, type SyntaxNode, type SyntaxTree } from './node';
 
 /** The WebAssembly exports used to walk a tree. Each takes the tree's address; the cursor is kept in tree-sitter's transfer buffer. */
-export interface Walker {
+export interface CursorExports {
   /** Puts the root into the transfer buffer. */
   _ts_tree_root_node_wasm(tree: number): void;
   /** Replaces the node in the transfer buffer with a cursor at that node. */
@@ -26,7 +26,7 @@ export interface Walker {
 }
 
 /** Reads a whole tree, which may be deleted afterwards. */
-export type Read = (tree: Tree, reuse?: Reuse) => PackedTree;
+export type TreeReader = (tree: Tree, reuse?: SubtreeReuse) => PackedTree;
 
 /**
  * The packed nodes of `do` blocks and argument lists, by tree-sitter node id. A subtree shared between trees keeps its id while one of them
@@ -35,7 +35,7 @@ export type Read = (tree: Tree, reuse?: Reuse) => PackedTree;
 export type Subtrees = Map<number, Int32Array>;
 
 /** Lets the reader copy unchanged subtrees after an incremental parse. */
-export interface Reuse {
+export interface SubtreeReuse {
   /** The subtrees of the previous tree, which must not have been deleted. */
   readonly known: Subtrees;
   /** Receives the subtrees of the new tree. */
@@ -51,7 +51,7 @@ export interface PackedTree {
 }
 
 /** Node kinds that never have children. */
-const tokens: ReadonlySet<NodeKind> = new Set([
+const leafKinds: ReadonlySet<NodeKind> = new Set([
   'identifier',
   'alias',
   'integer',
@@ -63,13 +63,13 @@ const tokens: ReadonlySet<NodeKind> = new Set([
   'comment',
   'keyword',
 ]);
-const comment = nodeKinds.indexOf('comment');
-const other = nodeKinds.indexOf('other');
-const doBlock = nodeKinds.indexOf('do_block');
-const argumentList = nodeKinds.indexOf('arguments');
-const none: readonly SyntaxNode[] = [];
+const commentKind = nodeKinds.indexOf('comment');
+const otherKind = nodeKinds.indexOf('other');
+const doBlockKind = nodeKinds.indexOf('do_block');
+const argumentsKind = nodeKinds.indexOf('arguments');
+const noChildren: readonly SyntaxNode[] = [];
 
-export function createReader(walker: Walker, language: Language): Read {
+export function createReader(walker: CursorExports, language: Language): TreeReader {
   const {
     _ts_tree_cursor_goto_first_child_wasm: gotoFirstChild,
     _ts_tree_cursor_goto_next_sibling_wasm: gotoNextSibling,
@@ -80,7 +80,7 @@ export function createReader(walker: Walker, language: Language): Read {
     _ts_tree_cursor_end_index_wasm: endOf,
   } = walker;
   const kinds = kindsByType(language);
-  const isToken = nodeKinds.map((kind) => tokens.has(kind));
+  const isToken = nodeKinds.map((kind) => leafKinds.has(kind));
   let nodes = new Int32Array(3 << 14);
   let length = 0;
 
@@ -117,12 +117,12 @@ export function createReader(walker: Walker, language: Language): Read {
     walker._ts_tree_cursor_new_wasm(address);
     for (;;) {
       const type = typeOf(address);
-      const kind = type < kinds.length ? kinds[type] : other;
+      const kind = type < kinds.length ? kinds[type] : otherKind;
       if (kind !== undefined) {
         const start = startOf(address);
         const end = endOf(address);
-        if (kind !== comment) count++;
-        const id = reuse && (kind === doBlock || kind === argumentList) ? idOf(address) : 0;
+        if (kind !== commentKind) count++;
+        const id = reuse && (kind === doBlockKind || kind === argumentsKind) ? idOf(address) : 0;
         const known = id === 0 ? undefined : reuse?.known.get(id);
         if (known) {
           spans.push([id, length, length + known.length]);
@@ -176,7 +176,7 @@ export function unpack({ nodes, broken, errorAt }: PackedTree): SyntaxTree {
       kind,
       start: nodes[at + 1] as number,
       end: nodes[at + 2] as number,
-      kids: first < count ? pending.slice(first, count) : none,
+      kids: first < count ? pending.slice(first, count) : noChildren,
     };
     count = first;
     if (kind === 'comment') comments.push(node);
@@ -188,5 +188,5 @@ export function unpack({ nodes, broken, errorAt }: PackedTree): SyntaxTree {
 /** Maps tree-sitter type ids to indexes in `nodeKinds`. Anonymous nodes (operators, brackets, `do`, `end`) map to undefined. */
 function kindsByType(language: Language): readonly (number | undefined)[] {
   const known = new Map<string, number>(nodeKinds.map((kind, index) => [kind, index]));
-  return language.types.map((name, type) => (language.nodeTypeIsNamed(type) ? (known.get(name) ?? other) : undefined));
+  return language.types.map((name, type) => (language.nodeTypeIsNamed(type) ? (known.get(name) ?? otherKind) : undefined));
 }

@@ -1,7 +1,7 @@
 /** Copies the IR with some expressions replaced. Ranges still refer to the original source. */
 
 import { factsOf } from './extract';
-import { addToGroup, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef, type Part } from './facts';
+import { addToGroup, type CodeUnit, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from './facts';
 import type { Call, Capture, Expr, Receive } from './ir';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -10,7 +10,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 export type Emit = <E extends Expr>(e: E) => E;
 
 /** The fields that hold expressions, in the order of evaluation. */
-const partFields: Partial<Record<Expr['kind'], readonly string[]>> = {
+const childFields: Partial<Record<Expr['kind'], readonly string[]>> = {
   string: ['parts'],
   charlist: ['parts'],
   sigil: ['parts'],
@@ -43,9 +43,9 @@ const partFields: Partial<Record<Expr['kind'], readonly string[]>> = {
 };
 
 /** Returns a copy of `e` with `map` applied to each direct child. */
-export function withParts<E extends Expr>(e: E, map: (part: Expr) => Expr): E {
+export function mapChildren<E extends Expr>(e: E, map: (part: Expr) => Expr): E {
   const copy: Record<string, unknown> = { ...(e as object) };
-  for (const field of partFields[e.kind] ?? []) {
+  for (const field of childFields[e.kind] ?? []) {
     const part = copy[field] as Expr | (Expr | string)[] | undefined;
     if (part) copy[field] = Array.isArray(part) ? part.map((each) => (typeof each === 'string' ? each : map(each))) : map(part);
   }
@@ -57,7 +57,7 @@ export function withParts<E extends Expr>(e: E, map: (part: Expr) => Expr): E {
  * Copies a file's facts bottom-up. `replace` gets each expression and its copy, and returns either a replacement that it has passed to
  * `emit`, or undefined to keep the copy.
  */
-export function rewritten(
+export function rewriteFacts(
   file: FileFacts,
   replace: (written: Expr, copy: Expr, emit: Emit, copyOf: (e: Expr) => Expr) => Expr | undefined,
 ): FileFacts {
@@ -73,12 +73,12 @@ export function rewritten(
   const copyOf = <E extends Expr>(e: E): E => copies[e.id] as E;
   const firstIds = new Int32Array(file.byId.length + 1);
   for (const e of file.byId) {
-    const copy = withParts(e, copyOf);
+    const copy = mapChildren(e, copyOf);
     copies.push(replace(e, copy, emit, copyOf) ?? emit(copy));
     firstIds[e.id + 1] = exprs.length;
   }
 
-  const idsOf = ({ ids }: Part) => ({ start: firstIds[ids.start] ?? 0, end: firstIds[ids.end] ?? 0 });
+  const idsOf = ({ ids }: CodeUnit) => ({ start: firstIds[ids.start] ?? 0, end: firstIds[ids.end] ?? 0 });
   const mapped = <Key, From, To>(all: ReadonlyMap<Key, From>, map: (value: From) => To) =>
     new Map([...all].map(([key, value]) => [key, map(value)]));
   const defs = new Map<FunctionDef, Mutable<FunctionDef>>();

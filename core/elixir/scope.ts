@@ -20,7 +20,7 @@ export interface Scope {
 }
 
 /** The aliases, imports, behaviours and functions that a `use` of one of the project's modules injects. */
-export interface Brought {
+export interface UseExpansion {
   readonly aliases: readonly (readonly [short: string, full: string])[];
   /** The entries of `only` have the form `name/arity`. */
   readonly imports: readonly { readonly module: string; readonly only?: readonly string[] }[];
@@ -30,8 +30,8 @@ export interface Brought {
 }
 
 /** Gives lowering the information that it needs to expand the project's `use` macros. */
-export interface Expanding {
-  broughtBy?(module: string, which: string | undefined): Brought | undefined;
+export interface MacroContext {
+  broughtBy?(module: string, which: string | undefined): UseExpansion | undefined;
   /** The `quote`s that begin at these offsets are read as code of the module `user`. */
   readonly quotes?: ReadonlySet<number>;
   readonly user?: string;
@@ -53,7 +53,7 @@ export const rootScope = (): Scope => ({
 });
 
 /** Creates a nested scope. Its aliases and imports do not leak out, but it shares the function's set of variables. */
-export const inner = (scope: Scope): Scope => ({ ...scope });
+export const nestedScope = (scope: Scope): Scope => ({ ...scope });
 
 /** Creates the scope of a function clause, with an empty set of variables. */
 export const functionScope = (scope: Scope): Scope => ({ ...scope, variables: new Set() });

@@ -10,41 +10,41 @@ export class OutOfSteps extends Error {
   }
 }
 
-let taken = 0;
+let stepsTaken = 0;
 let limit = Number.POSITIVE_INFINITY;
 
-export function step(count = 1): void {
-  taken += count;
-  if (taken > limit) throw new OutOfSteps();
+export function countSteps(count = 1): void {
+  stepsTaken += count;
+  if (stepsTaken > limit) throw new OutOfSteps();
 }
 
 /** Does the work with a budget of its own, and returns how many steps it took. */
 export function withBudget(steps: number, work: () => void): number {
-  const outer = { taken, limit };
-  taken = 0;
+  const outer = { taken: stepsTaken, limit };
+  stepsTaken = 0;
   limit = steps;
   try {
     work();
-    return taken;
+    return stepsTaken;
   } finally {
-    taken += outer.taken;
+    stepsTaken += outer.taken;
     limit = outer.limit;
   }
 }
 
 /** The budget for one call of `withSeparateBudget`. */
-const pieceBudget = 2_000_000;
+const separateBudgetSteps = 2_000_000;
 
 /**
  * Runs work whose result is cached and shared. It gets its own budget and is not charged to the caller, so results do not depend on which
  * caller came first. If the caller has no limit, the work has none either, and its steps are added to the caller's count.
  */
-export function apart<Answer>(work: () => Answer): Answer {
-  const outer = { taken, limit };
-  if (limit < Number.POSITIVE_INFINITY) limit = taken + pieceBudget;
+export function withSeparateBudget<Answer>(work: () => Answer): Answer {
+  const outer = { taken: stepsTaken, limit };
+  if (limit < Number.POSITIVE_INFINITY) limit = stepsTaken + separateBudgetSteps;
   try {
     return work();
   } finally {
-    if (outer.limit < Number.POSITIVE_INFINITY) ({ taken, limit } = outer);
+    if (outer.limit < Number.POSITIVE_INFINITY) ({ taken: stepsTaken, limit } = outer);
   }
 }

@@ -27,24 +27,24 @@ export interface Memo<Answer> {
 }
 
 /** The reads of all computations that are running, the innermost last. */
-const pending: Read[] = [];
-let running = 0;
+const pendingReads: Read[] = [];
+let runningCount = 0;
 
 export function noteRead(read: Read | undefined): void {
-  if (read !== undefined && running > 0) pending.push(read);
+  if (read !== undefined && runningCount > 0) pendingReads.push(read);
 }
 
 /** Runs synchronous `work` and records its reads. If it throws, the reads so far are attributed to the enclosing computation. */
 export function memoOf<Answer>(work: () => Answer): Memo<Answer> {
-  const start = pending.length;
-  running++;
+  const start = pendingReads.length;
+  runningCount++;
   try {
     const answer = work();
-    if (pending.length === start) return { answer, read: undefined };
-    const reads = [...new Set(pending.splice(start))];
+    if (pendingReads.length === start) return { answer, read: undefined };
+    const reads = [...new Set(pendingReads.splice(start))];
     return { answer, read: reads.length === 1 ? reads[0] : reads };
   } finally {
-    if (--running === 0) pending.length = 0;
+    if (--runningCount === 0) pendingReads.length = 0;
   }
 }
 
@@ -54,7 +54,7 @@ export function answerOf<Answer>({ answer, read }: Memo<Answer>): Answer {
 }
 
 /** Runs `work` without recording its reads. The caller must record a more precise read instead. */
-export const unrecorded = <Answer>(work: () => Answer): Answer => memoOf(work).answer;
+export const withoutRecording = <Answer>(work: () => Answer): Answer => memoOf(work).answer;
 
 /** Returns the cached answer for `key`, computing it with `work` on a miss. */
 export function memoIn<Key, Answer>(

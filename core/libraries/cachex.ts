@@ -1,6 +1,6 @@
 /** Cachex: caches that are local to a node by default. */
 import type { Functions, Library, Packages } from './library';
-import { localCopy, type PartKind, type When } from './part';
+import { type AnyCondition, localCopy, type PartKind } from './part';
 
 export const cachex: Library = {
   name: 'Local memory (ETS, Cachex), not replicated',
@@ -13,13 +13,13 @@ export const cachex: Library = {
   references: ['https://hexdocs.pm/cachex', 'https://www.erlang.org/doc/apps/stdlib/ets.html'],
 };
 
-const atomic = '`Cachex.get_and_update/3`, `Cachex.incr/3` or `Cachex.transaction/3`';
+const atomicAlternative = '`Cachex.get_and_update/3`, `Cachex.incr/3` or `Cachex.transaction/3`';
 
 export const functions: Functions = [
   ['Cachex', 'starts cache', 'start_link start', { store: 0 }],
   ['Cachex', 'reads cache', 'get', { store: 0, key: 1 }],
   ['Cachex', 'reads cache', 'exists?', { store: 0 }],
-  ['Cachex', 'fills cache', 'put update', { store: 0, key: 1, value: 2, atomic }],
+  ['Cachex', 'fills cache', 'put update', { store: 0, key: 1, value: 2, atomic: atomicAlternative }],
   ['Cachex', 'fills cache', 'put_many', { store: 0, value: 1 }],
   ['Cachex', 'clears cache', 'del clear reset', { store: 0 }],
   ['Cachex', 'clears cache', 'take', { store: 0, key: 1 }],
@@ -30,7 +30,7 @@ export const functions: Functions = [
 ];
 
 /** Matches the options that distribute a cache's keys across nodes. */
-export const routed: When = [{ given: 'router', isNot: 'Cachex.Router.Local' }, { given: 'nodes' }];
+export const routed: AnyCondition = [{ given: 'router', isNot: 'Cachex.Router.Local' }, { given: 'nodes' }];
 
 /** The functions that start a cache. A child spec passes their arguments as a list: `{Cachex, [:users, options]}`. */
 export const cacheStart = { module: 'Cachex', functions: ['start', 'start_link', 'child_spec'] };

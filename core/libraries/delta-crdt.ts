@@ -1,7 +1,7 @@
 /** DeltaCrdt: a replicated map that merges concurrent writes. */
 import { type Hover, hoverOf } from './hover';
 import type { Functions, Library, Packages } from './library';
-import { merges, type PartKind } from './part';
+import { mergesOnHeal, type PartKind } from './part';
 
 export const deltaCrdt: Library = {
   name: 'CRDT with delta_crdt',
@@ -40,7 +40,7 @@ export const hovers: readonly Hover[] = [
 export const parts: readonly PartKind[] = [
   {
     ...deltaCrdt,
-    ...merges,
+    ...mergesOnHeal,
     id: 'delta-crdt',
     heading: 'Delta CRDTs',
     rules: /^crdt-/,

@@ -2,7 +2,7 @@
 import type { Hover } from './hover';
 import type { Behaviours, Functions, Replacements } from './library';
 import type { PartKind } from './part';
-import { isSize } from './quorum';
+import { isValidClusterSize } from './quorum';
 
 /**
  * The largest full mesh that is recommended. Partisan’s authors measured limits between 60 and 200 nodes
@@ -19,7 +19,7 @@ export const downAfter = `${nodeDownSeconds.from} to ${nodeDownSeconds.to} s`;
 
 /** Returns the number of connections in a full mesh of `n` nodes, or NaN if `n` is not a valid cluster size. */
 export function meshConnections(n: number): number {
-  return isSize(n) ? (n * (n - 1)) / 2 : Number.NaN;
+  return isValidClusterSize(n) ? (n * (n - 1)) / 2 : Number.NaN;
 }
 
 export const functions: Functions = [

@@ -24,7 +24,7 @@ export const lockCalls = /^(?::eetcd_lock\.lock|:eetcd_election\.campaign|EtcdEx
 /** Matches the URL of a request that acquires a Kubernetes Lease, a Consul key or an etcd lock. */
 export const lockRequests = /coordination\.k8s\.io|[?&]acquire=|\/v3\/(?:lock\/lock|election\/campaign)/;
 
-const competes = 'Competes if the service is reachable';
+const competesForLeaseText = 'Competes if the service is reachable';
 
 export const serviceLease: PartKind = {
   id: 'service-lease',
@@ -32,6 +32,6 @@ export const serviceLease: PartKind = {
   purpose: 'one holder',
   consistency: 'lease',
   partition: { ...etcd.partition, heal: 'Work that a former holder did without the lease remains.' },
-  glance: [competes, competes, 'A former holder may have kept working'],
+  glance: [competesForLeaseText, competesForLeaseText, 'A former holder may have kept working'],
   needs: ['A holder that stops when it cannot renew its lease, and a fencing token in every protected write.'],
 };

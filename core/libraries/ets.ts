@@ -2,7 +2,7 @@
 import type { Functions } from './library';
 import { localCopy, type PartKind } from './part';
 
-const atomic = '`Registry.update_value/3` or one process that owns the value';
+const atomicAlternative = '`Registry.update_value/3` or one process that owns the value';
 
 export const functions: Functions = [
   [':ets', 'starts cache', 'new', { store: 0 }],
@@ -21,7 +21,7 @@ export const functions: Functions = [
   [':persistent_term', 'clears cache', 'erase', { store: 0 }],
   [':ets', 'isolates', 'update_counter'],
   ['Registry', 'reads store', 'meta', { store: 0, key: 1 }],
-  ['Registry', 'writes store', 'put_meta', { store: 0, key: 1, value: 2, atomic }],
+  ['Registry', 'writes store', 'put_meta', { store: 0, key: 1, value: 2, atomic: atomicAlternative }],
   [':dets', 'writes store', 'insert insert_new', { value: 1, leaves: 'is written to disk' }],
   ['File', 'writes store', 'write', { value: 1, leaves: 'is written to a file' }],
   // `GenServer.State` is a pseudo-module. Summaries use it for `Map` calls on the state of a GenServer or an Agent.

@@ -4,7 +4,7 @@ import type { PartKind } from './part';
 
 export const functions: Functions = [['Fly.RPC', 'runs on other nodes', 'rpc rpc_region rpc_primary']];
 
-const needsNode = 'Fails if that node is on the other side';
+const failsAcrossCutText = 'Fails if that node is on the other side';
 
 /** Database writes forwarded to another node, by `Fly.Repo` outside the primary region or by an ordinary remote call. */
 export const remoteWrites: PartKind = {
@@ -16,7 +16,7 @@ export const remoteWrites: PartKind = {
     minority: 'The same.',
     heal: 'Nothing is retried. A write whose call failed may have been committed.',
   },
-  glance: [needsNode, needsNode, 'A failed write may have been committed'],
+  glance: [failsAcrossCutText, failsAcrossCutText, 'A failed write may have been committed'],
   needs: ['Writes that are safe to retry.'],
   cases: [
     {

@@ -1,5 +1,5 @@
 /** gen_rpc: remote calls over dedicated connections. Based on the source of EMQX's fork, version 3.6.0. */
-import { functionsOf, type Hover } from './hover';
+import { type Hover, qualifiedFunctionNames } from './hover';
 import type { Functions, Packages } from './library';
 import type { PartKind } from './part';
 
@@ -16,25 +16,25 @@ export const functions: Functions = [
   [':gen_rpc', 'needs a cluster', 'nb_yield nodes'],
 ];
 
-const heal = 'The next call connects again. Nothing is retried, and a call that failed may have been executed.';
+const afterHealText = 'The next call connects again. Nothing is retried, and a call that failed may have been executed.';
 
 export const hovers: readonly Hover[] = [
   {
     functions: [':gen_rpc.call'],
     split:
       'A call to the other side waits for its timeout (15 s by default) or until the connection fails. Then it returns `{:badrpc, reason}` or `{:badtcp, reason}`.',
-    heal,
+    heal: afterHealText,
     rules: ['rpc-badrpc-unhandled', 'rpc-in-loop'],
   },
   {
     functions: [':gen_rpc.multicall'],
     split:
       'Nodes on the other side are listed in the second element, once the connection fails or after the timeout, which applies to each node in turn.',
-    heal: `${heal} Without an explicit node list, nodes whose connection was closed are skipped.`,
+    heal: `${afterHealText} Without an explicit node list, nodes whose connection was closed are skipped.`,
     rules: ['multicall-failures-ignored', 'rpc-infinite-timeout'],
   },
   {
-    functions: functionsOf(':gen_rpc', 'cast ordered_cast eval_everywhere abcast'),
+    functions: qualifiedFunctionNames(':gen_rpc', 'cast ordered_cast eval_everywhere abcast'),
     split: 'Messages to the other side are silently lost when the connection fails.',
     heal: 'Lost messages are not resent. If the message must arrive, request a reply.',
     rules: [],
@@ -50,10 +50,10 @@ export const parts: readonly PartKind[] = [
     partition: {
       majority: 'Calls to the other side fail when they time out or their own connection fails. Casts are lost.',
       minority: 'The same.',
-      heal,
+      heal: afterHealText,
     },
     glance: ['Calls to the other side fail', 'Calls to the other side fail', 'The next call connects again'],
     needs: ['Callers that handle `{:badtcp, reason}` as well as `{:badrpc, reason}`.'],
-    found: [{ calls: functionsOf(':gen_rpc', 'call cast ordered_cast async_call multicall eval_everywhere abcast sbcast') }],
+    found: [{ calls: qualifiedFunctionNames(':gen_rpc', 'call cast ordered_cast async_call multicall eval_everywhere abcast sbcast') }],
   },
 ];

@@ -1,6 +1,6 @@
 /** OTP's `:global`: process names and locks shared by all connected nodes. */
 import { etcd } from './etcd';
-import { functionsOf, type Hover, hoverOf } from './hover';
+import { type Hover, hoverOf, qualifiedFunctionNames } from './hover';
 import type { Functions, Library, Replacements } from './library';
 import { namePerSide, type PartKind } from './part';
 import { advisoryLock } from './postgres';
@@ -37,14 +37,14 @@ const nameHover = hoverOf(
 );
 
 /** Describes how each built-in resolver handles a name conflict after a partition heals. */
-const resolvers: Readonly<Record<string, string>> = {
+const healTextByResolver: Readonly<Record<string, string>> = {
   random_exit_name: global.partition.heal,
   random_notify_name:
     'One process keeps the name. The other one receives `{:global_name_conflict, name}` and continues until it stops itself.',
   notify_all_name: 'The name is unregistered, and both processes receive `{:global_name_conflict, name, other}`.',
 };
 
-const resolved: Hover = {
+const customResolverHover: Hover = {
   ...nameHover,
   when: { given: 2 },
   heal: 'The resolver that is passed here decides which process keeps the name and what happens to the other one.',
@@ -53,10 +53,14 @@ const resolved: Hover = {
 
 export const hovers: readonly Hover[] = [
   nameHover,
-  ...Object.entries(resolvers).map(([name, heal]) => ({ ...resolved, heal, when: { given: 2, is: `&:global.${name}/3` } })),
-  resolved,
+  ...Object.entries(healTextByResolver).map(([name, heal]) => ({
+    ...customResolverHover,
+    heal,
+    when: { given: 2, is: `&:global.${name}/3` },
+  })),
+  customResolverHover,
   {
-    functions: functionsOf(':global', 'trans set_lock'),
+    functions: qualifiedFunctionNames(':global', 'trans set_lock'),
     split: 'The lock is set only on connected nodes, so both sides can acquire it.',
     heal: 'Nothing is reconciled. Use a fencing token for the resource that the lock protects.',
     rules: ['global-lock-as-cluster-mutex', 'global-lock-shared-requester'],

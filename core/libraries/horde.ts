@@ -34,18 +34,28 @@ export const quorumStrategy = 'Horde.UniformQuorumDistribution';
 /** The first and the last version in which a node without a quorum keeps its children. */
 export const quorumDefect = { since: '0.8.4', until: '0.10.0' };
 
-const leaves = 'is replicated to other nodes';
-const taken = '{:error, {:already_registered, pid}}';
+const replicatedToNodes = 'is replicated to other nodes';
+const nameTakenResult = '{:error, {:already_registered, pid}}';
 
 export const functions: Functions = [
   ['Horde.Registry', 'finds processes', 'lookup whereis', { absent: 'empty' }],
   ['Horde.Registry', 'finds processes', 'whereis_name', { absent: 'undefined' }],
   ['Horde.Registry', 'finds processes', 'select'],
   ['Horde.DynamicSupervisor', 'finds processes', 'which_children'],
-  ['Horde.Registry', 'registers name', 'register', { name: 1, value: 2, leaves, taken, takesOver: true }],
+  [
+    'Horde.Registry',
+    'registers name',
+    'register',
+    { name: 1, value: 2, leaves: replicatedToNodes, taken: nameTakenResult, takesOver: true },
+  ],
   ['Horde.Registry', 'reads store', 'meta', { store: 0, key: 1 }],
-  ['Horde.Registry', 'writes store', 'put_meta', { store: 0, key: 1, value: 2, leaves, atomic: 'one process that owns the value' }],
-  ['Horde.Registry', 'writes store', 'update_value', { value: 2, leaves }],
+  [
+    'Horde.Registry',
+    'writes store',
+    'put_meta',
+    { store: 0, key: 1, value: 2, leaves: replicatedToNodes, atomic: 'one process that owns the value' },
+  ],
+  ['Horde.Registry', 'writes store', 'update_value', { value: 2, leaves: replicatedToNodes }],
   ['Horde.DynamicSupervisor', 'starts child', 'start_child', { takesOver: true, remotePids: true }],
   ['Horde.Supervisor', 'starts child', 'start_child', { takesOver: true }],
   ['Horde.Singleton', 'starts singleton', 'start_link'],
@@ -57,7 +67,7 @@ export const packages: Packages = { horde: { cluster: true, version: '0.10.0', r
 /** Names in the source that indicate that Horde's members are set after startup. */
 export const joining = ['set_members', 'join_hordes', 'NodeListener'];
 
-const withoutMembers: PartKind['cases'] = [
+const missingMembersCases: PartKind['cases'] = [
   {
     when: { omits: 'members', orSetBy: joining },
     isPerNode: true,
@@ -66,44 +76,44 @@ const withoutMembers: PartKind['cases'] = [
   },
 ];
 
-const withQuorum: PartKind = {
+const quorumSupervisorKind: PartKind = {
   ...hordeQuorum,
   ...copyPerSide,
   id: 'horde-quorum',
   heading: 'Horde supervisors with a quorum',
   glance: ['Starts the missing children', 'Keeps its children, starts none', 'One copy is stopped'],
   rules: /^horde-quorum/,
-  cases: withoutMembers,
+  cases: missingMembersCases,
 };
 
-const takesOver = 'Restarts the other side’s children';
+const takeoverText = 'Restarts the other side’s children';
 
-const supervisors: PartKind = {
+const supervisorKind: PartKind = {
   ...horde,
   ...copyPerSide,
   id: 'horde-supervisor',
   heading: 'Horde supervisors',
-  glance: [takesOver, takesOver, 'Duplicates stop if they share a registered name'],
+  glance: [takeoverText, takeoverText, 'Duplicates stop if they share a registered name'],
   rules: /^horde-(?!name|quorum)/,
   found: [{ child: 'Horde.DynamicSupervisor', isSetup: true }],
-  cases: withoutMembers,
-  variants: [{ ...withQuorum, when: { given: 'distribution_strategy', is: quorumStrategy } }],
+  cases: missingMembersCases,
+  variants: [{ ...quorumSupervisorKind, when: { given: 'distribution_strategy', is: quorumStrategy } }],
 };
 
-const supervising = ['Horde.DynamicSupervisor', 'child_spec start_child terminate_child which_children count_children'] as const;
-const naming = 'child_spec register unregister lookup whereis_name send select';
+const supervisorFunctions = ['Horde.DynamicSupervisor', 'child_spec start_child terminate_child which_children count_children'] as const;
+const registryFunctionNames = 'child_spec register unregister lookup whereis_name send select';
 
 export const hovers: readonly Hover[] = [
-  hoverOf(supervisors, ...supervising, 'horde-name-conflict-swallowed', 'horde-members-missing'),
-  hoverOf(withQuorum, ...supervising, 'horde-quorum-not-enforced', 'horde-quorum-with-auto-members'),
+  hoverOf(supervisorKind, ...supervisorFunctions, 'horde-name-conflict-swallowed', 'horde-members-missing'),
+  hoverOf(quorumSupervisorKind, ...supervisorFunctions, 'horde-quorum-not-enforced', 'horde-quorum-with-auto-members'),
   {
-    ...hoverOf(horde, 'Horde.Registry', naming, 'horde-name-conflict-swallowed', 'registry-check-then-act'),
+    ...hoverOf(horde, 'Horde.Registry', registryFunctionNames, 'horde-name-conflict-swallowed', 'registry-check-then-act'),
     split: 'Each side registers and looks up names on its own, so one name may have a process on each side.',
   },
 ];
 
 export const parts: readonly PartKind[] = [
-  supervisors,
+  supervisorKind,
   {
     ...horde,
     ...namePerSide,
@@ -111,20 +121,20 @@ export const parts: readonly PartKind[] = [
     heading: 'Horde registries',
     partition: { ...horde.partition, majority: 'Registers names on its side.', minority: 'Registers the same names on its side.' },
     rules: /^horde-name/,
-    cases: withoutMembers,
+    cases: missingMembersCases,
     found: [{ child: 'Horde.Registry', isSetup: true }, { registry: 'Horde.Registry' }],
   },
 ];
 
 export const behaviours: Behaviours = { 'Horde.DynamicSupervisor': { callbacks: 'init/1' }, 'Horde.Registry': { callbacks: 'init/1' } };
 
-const common = ['name', 'members', 'delta_crdt_options', 'distribution_strategy'];
-const ofSupervisors = ['max_restarts', 'max_seconds', 'max_children', 'extra_arguments'];
+const commonOptions = ['name', 'members', 'delta_crdt_options', 'distribution_strategy'];
+const supervisorOptions = ['max_restarts', 'max_seconds', 'max_children', 'extra_arguments'];
 
 /** The options that each Horde module accepts. The first in each list is required. */
 export const hordeOptions: ReadonlyMap<string, readonly string[]> = new Map([
-  ['Horde.Registry', ['keys', ...common, 'listeners', 'meta']],
-  ['Horde.DynamicSupervisor', ['strategy', ...common, 'process_redistribution', 'proxy_message_ttl', ...ofSupervisors]],
+  ['Horde.Registry', ['keys', ...commonOptions, 'listeners', 'meta']],
+  ['Horde.DynamicSupervisor', ['strategy', ...commonOptions, 'process_redistribution', 'proxy_message_ttl', ...supervisorOptions]],
 ]);
 
 /** Options of similar modules that Horde ignores, each with advice. */

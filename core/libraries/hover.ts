@@ -1,7 +1,7 @@
 /** Editor hovers on how library functions behave in a partition. They hold for OTP 25 to 28 and the versions in the library files. */
 
 import type { Library } from './library';
-import type { PartKind, When } from './part';
+import type { AnyCondition, PartKind } from './part';
 
 export interface Hover {
   /** `Module.function` names, of any arity. Listing `child_spec` also shows the hover on `{Module, options}` children. */
@@ -17,11 +17,12 @@ export interface Hover {
    * If a function has several hovers, one whose `when` holds wins. Otherwise the first whose `part` (a `PartKind` id) matches the call is
    * shown.
    */
-  readonly when?: When;
+  readonly when?: AnyCondition;
   readonly part?: string;
 }
 
-export const functionsOf = (module: string, names: string): readonly string[] => names.split(' ').map((name) => `${module}.${name}`);
+export const qualifiedFunctionNames = (module: string, names: string): readonly string[] =>
+  names.split(' ').map((name) => `${module}.${name}`);
 
 /** Builds a hover from the partition texts of a library or a `PartKind`. `names` is space-separated. */
 export function hoverOf(about: Library | PartKind, module: string, names: string, ...rules: string[]): Hover {
@@ -29,7 +30,7 @@ export function hoverOf(about: Library | PartKind, module: string, names: string
   const split = majority === minority ? majority : `Majority side: ${majority} Minority side: ${minority}`;
   const reference = rules.length === 0 && about.references?.[0];
   return {
-    functions: functionsOf(module, names),
+    functions: qualifiedFunctionNames(module, names),
     split,
     heal,
     rules,

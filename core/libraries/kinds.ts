@@ -1,15 +1,15 @@
 /** The kinds of distributed components that a review recognises: those declared by libraries, plus custom elections and quorums. */
-import { functionsThat, modulesThat, usedCaches } from './functions';
+import { cachesDefinedByUse, functionsWithEffect, modulesWithEffect } from './functions';
 import { libraries } from './index';
 import { oban } from './oban';
-import { type PartKind, purposes, type Trace } from './part';
+import { type DetectionPattern, type PartKind, purposes } from './part';
 import { advisoryLock } from './postgres';
 import { ra } from './ra';
 
 /** Libraries that guarantee a single lock holder or a single job run during a partition. */
-export const singleHolders = [advisoryLock, oban, ra];
+export const singleHolderLibraries = [advisoryLock, oban, ra];
 
-const decision: PartKind = {
+const customElectionKind: PartKind = {
   id: 'decision',
   heading: 'Custom leader elections and quorums',
   purpose: 'one holder',
@@ -20,21 +20,25 @@ const decision: PartKind = {
   },
   glance: ['Decides', 'May decide as well', 'Conflicts remain'],
   needs: ['Count the configured voters, including this node, and decide only with more than half of them.'],
-  alternatives: singleHolders,
+  alternatives: singleHolderLibraries,
   rules: /^(?:election-|quorum-|bootstrap-)/,
 };
 
-const written = libraries.flatMap(({ parts = [] }) => parts);
-const traces = written.flatMap(({ found = [] }) => found);
+const libraryKinds = libraries.flatMap(({ parts = [] }) => parts);
+const declaredPatterns = libraryKinds.flatMap(({ found = [] }) => found);
 
 /** Detection patterns derived from the `functions` tables, by kind id. Omits calls and children that a library's `parts` already list. */
-const implied: Readonly<Record<string, readonly Trace[]>> = {
-  'remote-call': [{ calls: functionsThat('runs on other nodes').filter((name) => !traces.some(({ calls }) => calls?.includes(name))) }],
+const derivedPatterns: Readonly<Record<string, readonly DetectionPattern[]>> = {
+  'remote-call': [
+    { calls: functionsWithEffect('runs on other nodes').filter((name) => !declaredPatterns.some(({ calls }) => calls?.includes(name))) },
+  ],
   'local-cache': [
-    ...modulesThat('starts cache').flatMap((child) =>
-      child.startsWith(':') || traces.some((trace) => trace.child === child) ? [] : { child, name: ['{name}', `\`${child}\` in {module}`] },
+    ...modulesWithEffect('starts cache').flatMap((child) =>
+      child.startsWith(':') || declaredPatterns.some((trace) => trace.child === child)
+        ? []
+        : { child, name: ['{name}', `\`${child}\` in {module}`] },
     ),
-    ...usedCaches.map((use) => {
+    ...cachesDefinedByUse.map((use) => {
       const adapters = libraries.find(({ functions }) => functions?.some(([module]) => module === use))?.localAdapters;
       return { use, ...(adapters && { when: adapters.map((is) => ({ given: 'adapter', is })) }) };
     }),
@@ -42,12 +46,12 @@ const implied: Readonly<Record<string, readonly Trace[]>> = {
 };
 
 /** The libraries' kinds, with the derived detection patterns added to `found`. */
-export const declaredKinds: readonly PartKind[] = written.map((kind) => ({
+export const declaredKinds: readonly PartKind[] = libraryKinds.map((kind) => ({
   ...kind,
-  found: [...(kind.found ?? []), ...(implied[kind.id] ?? [])],
+  found: [...(kind.found ?? []), ...(derivedPatterns[kind.id] ?? [])],
 }));
 
 /** All kinds and their variants, in the order in which a review shows them. */
-export const partKinds: readonly PartKind[] = [decision, ...written.flatMap((kind) => [...(kind.variants ?? []), kind])]
-  .map((kind) => (kind.consistency === 'one-per-side' ? { alternatives: singleHolders, ...kind } : kind))
+export const partKinds: readonly PartKind[] = [customElectionKind, ...libraryKinds.flatMap((kind) => [...(kind.variants ?? []), kind])]
+  .map((kind) => (kind.consistency === 'one-per-side' ? { alternatives: singleHolderLibraries, ...kind } : kind))
   .sort((a, b) => purposes.indexOf(a.purpose) - purposes.indexOf(b.purpose));

@@ -17,11 +17,15 @@ export interface Strategy {
   readonly discarded?: { readonly key: string; readonly instead: readonly string[]; readonly advice: string };
 }
 
-const interval = { poll_interval: 'polling_interval', polling_timeout: 'polling_interval', interval: 'polling_interval' } as const;
+const intervalKeyCorrections = {
+  poll_interval: 'polling_interval',
+  polling_timeout: 'polling_interval',
+  interval: 'polling_interval',
+} as const;
 
 /** Maps wrong keys to the correct ones, for the strategies that use a Kubernetes headless service. */
-const headlessService = {
-  ...interval,
+const headlessKeyCorrections = {
+  ...intervalKeyCorrections,
   service_name: 'service',
   kubernetes_service_name: 'service',
   app_name: 'application_name',
@@ -68,7 +72,7 @@ export const strategies: ReadonlyMap<string, Strategy> = new Map<string, Strateg
       optional: ['polling_interval', 'resolver'],
       without: 'crash',
       renamed: {
-        ...interval,
+        ...intervalKeyCorrections,
         dns_query: 'query',
         basename: 'node_basename',
         node_name: 'node_basename',
@@ -96,7 +100,7 @@ export const strategies: ReadonlyMap<string, Strategy> = new Map<string, Strateg
       without: 'crash',
       values: { mode: ['ip', 'dns', 'hostname'], kubernetes_ip_lookup_mode: ['endpoints', 'pods'] },
       renamed: {
-        ...interval,
+        ...intervalKeyCorrections,
         node_basename: 'kubernetes_node_basename',
         basename: 'kubernetes_node_basename',
         application_name: 'kubernetes_node_basename',
@@ -117,7 +121,7 @@ export const strategies: ReadonlyMap<string, Strategy> = new Map<string, Strateg
       optional: ['polling_interval', 'resolver'],
       without: 'crash',
       renamed: {
-        ...headlessService,
+        ...headlessKeyCorrections,
       },
     },
   ],
@@ -128,7 +132,7 @@ export const strategies: ReadonlyMap<string, Strategy> = new Map<string, Strateg
       optional: ['polling_interval', 'resolver'],
       without: 'crash',
       renamed: {
-        ...headlessService,
+        ...headlessKeyCorrections,
         kubernetes_namespace: 'namespace',
       },
     },
@@ -139,18 +143,18 @@ export const strategies: ReadonlyMap<string, Strategy> = new Map<string, Strateg
       required: ['node_basename'],
       optional: ['polling_interval'],
       without: 'crash',
-      renamed: { ...interval, basename: 'node_basename', application_name: 'node_basename' },
+      renamed: { ...intervalKeyCorrections, basename: 'node_basename', application_name: 'node_basename' },
     },
   ],
 ]);
 
-const postgresConnection = ['hostname', 'username', 'password', 'database', 'port'];
+const postgresConnectionKeys = ['hostname', 'username', 'password', 'database', 'port'];
 
-const postgres: Strategy = {
+const postgresStrategy: Strategy = {
   package: 'libcluster_postgres',
   required: [],
   optional: [
-    ...postgresConnection,
+    ...postgresConnectionKeys,
     ...'ssl ssl_opts socket socket_dir socket_options parameters channel_name heartbeat_interval'.split(' '),
   ],
   without: 'crash',
@@ -165,7 +169,9 @@ const postgres: Strategy = {
 /** Looks up a strategy of libcluster or libcluster_postgres. Before 0.2, the latter requires all connection options. */
 export function strategyNamed(name: string, exactVersionOf: (name: string) => string | undefined): Strategy | undefined {
   if (name !== 'LibclusterPostgres.Strategy') return strategies.get(name);
-  return exactVersionOf('libcluster_postgres')?.startsWith('0.1.') ? { ...postgres, required: postgresConnection } : postgres;
+  return exactVersionOf('libcluster_postgres')?.startsWith('0.1.')
+    ? { ...postgresStrategy, required: postgresConnectionKeys }
+    : postgresStrategy;
 }
 
 /** The topology keys that libcluster reads. It ignores all others. */

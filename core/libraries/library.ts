@@ -60,9 +60,9 @@ export interface Behaviour {
  * `join/3` only one. The first matching row wins. A child `{Module, options}` counts as `start_link`. Rows for a module such as
  * `Nebulex.Cache` apply to the project modules that `use` it.
  */
-export type Functions = readonly (readonly [module: string, does: Doing, names: string, how?: Omit<LibraryFunction, 'does'>])[];
+export type Functions = readonly (readonly [module: string, does: LibraryEffect, names: string, how?: Omit<LibraryFunction, 'does'>])[];
 
-export type Doing =
+export type LibraryEffect =
   | `${'reads' | 'inserts' | 'changes' | 'declares'} rows`
   | 'transaction'
   /** Runs its function argument under mutual exclusion. */
@@ -114,7 +114,7 @@ export type Doing =
  * it needs is missing.
  */
 export interface LibraryFunction {
-  readonly does: Doing;
+  readonly does: LibraryEffect;
   /** Limits the entry to package versions older than this. The entry is also used if no other matches the call's arity. */
   readonly before?: readonly [name: string, version: string];
   /** `isolates` and `needs a cluster` do not apply if the first argument is one of these atoms. */

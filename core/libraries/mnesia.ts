@@ -1,5 +1,5 @@
 /** Mnesia: OTP's database, with tables replicated across nodes. */
-import { functionsOf, type Hover, hoverOf } from './hover';
+import { type Hover, hoverOf, qualifiedFunctionNames } from './hover';
 import { khepri } from './khepri';
 import type { Functions, Library } from './library';
 import type { PartKind } from './part';
@@ -50,7 +50,7 @@ export const functions: Functions = [
 export const tableCreations = [':mnesia.create_table/2', 'Memento.Table.create/2', 'Memento.Table.create!/2'];
 export const copyTypes = ['ram_copies', 'disc_copies', 'disc_only_copies'];
 
-const withMajority: PartKind = {
+const majorityTableKind: PartKind = {
   ...mnesiaMajority,
   id: 'mnesia-majority',
   heading: 'Mnesia tables with `majority: true`',
@@ -66,7 +66,7 @@ const withMajority: PartKind = {
   ],
 };
 
-const copied: PartKind = {
+const replicatedTableKind: PartKind = {
   ...mnesia,
   id: 'mnesia',
   heading: 'Mnesia tables on several nodes',
@@ -80,7 +80,7 @@ const copied: PartKind = {
 /** Libraries that reconcile Mnesia tables after a partition. */
 export const healers = ['Unsplit', 'unsplit', 'Reunion', 'reunion', 'Pow.Store.Backend.MnesiaCache.Unsplit'];
 
-const healed: PartKind = {
+const autoHealedTableKind: PartKind = {
   ...mnesia,
   id: 'mnesia-healed',
   heading: 'Mnesia tables with Unsplit or Reunion',
@@ -91,15 +91,15 @@ const healed: PartKind = {
   needs: [],
 };
 
-const unhandled =
+const noHandlerHealText =
   'Both sides keep their own data, and no code that names `:inconsistent_database` was found. Without a handler they stay inconsistent until the nodes of one side are restarted.';
 
-const onTables =
+const tableFunctionNames =
   'create_table add_table_copy transaction sync_transaction activity write delete delete_object read wread index_read match_object select';
 
 export const hovers: readonly Hover[] = [
-  hoverOf(copied, ':mnesia', onTables, 'mnesia-no-partition-strategy'),
-  hoverOf(withMajority, ':mnesia', onTables, 'mnesia-no-partition-strategy'),
+  hoverOf(replicatedTableKind, ':mnesia', tableFunctionNames, 'mnesia-no-partition-strategy'),
+  hoverOf(majorityTableKind, ':mnesia', tableFunctionNames, 'mnesia-no-partition-strategy'),
   {
     ...hoverOf(
       mnesia,
@@ -112,7 +112,10 @@ export const hovers: readonly Hover[] = [
   },
 ];
 
-const tableUses = functionsOf(':mnesia', 'write dirty_write dirty_update_counter transaction sync_transaction activity');
+const tableAccessFunctions = qualifiedFunctionNames(
+  ':mnesia',
+  'write dirty_write dirty_update_counter transaction sync_transaction activity',
+);
 
 export const parts: readonly PartKind[] = [
   {
@@ -143,13 +146,13 @@ export const parts: readonly PartKind[] = [
       { use: 'Memento.Table', isFallback: true },
       { child: 'Mnesiac.Supervisor', name: 'stores started in {module}', isFallback: true },
       { child: 'Pow.Store.Backend.MnesiaCache', name: 'the cache of Pow', isFallback: true },
-      { calls: [':mnesia.create_table/1', ...tableUses], name: 'tables used in {module}', isFallback: true },
+      { calls: [':mnesia.create_table/1', ...tableAccessFunctions], name: 'tables used in {module}', isFallback: true },
     ],
     variants: [
-      { ...withMajority, when: { given: 'majority', isNot: 'false' } },
-      { ...healed, when: healers.map((mentions) => ({ mentions })) },
+      { ...majorityTableKind, when: { given: 'majority', isNot: 'false' } },
+      { ...autoHealedTableKind, when: healers.map((mentions) => ({ mentions })) },
       {
-        ...copied,
+        ...replicatedTableKind,
         when: [
           ...copyTypes.map((given) => ({ given, is: 'several nodes' })),
           // Joining nodes shares only the schema. Pow's cache adds a copy of its table too.
@@ -163,7 +166,7 @@ export const parts: readonly PartKind[] = [
           heading: 'Mnesia tables with copies added at run time',
           premise: 'The code or a library adds copies of tables at run time.',
         },
-        partition: { ...mnesia.partition, heal: unhandled },
+        partition: { ...mnesia.partition, heal: noHandlerHealText },
         cases: [{ when: { mentions: 'inconsistent_database' }, heal: [mnesia.partition.heal, 'The handler decides'] }],
       },
     ],

@@ -1,7 +1,7 @@
 /** Nebulex: local, partitioned and replicated caches. */
 import { routed } from './cachex';
 import type { Functions, Library, Packages } from './library';
-import type { PartKind, Trace } from './part';
+import type { DetectionPattern, PartKind } from './part';
 
 export const nebulex: Library = {
   name: 'Partitioned cache (Nebulex, Cachex with a ring)',
@@ -26,7 +26,7 @@ export const functions: Functions = [
 
 export const localAdapters = ['Nebulex.Adapters.Local'];
 
-const withAdapter = (...names: string[]): Trace => ({
+const withAdapter = (...names: string[]): DetectionPattern => ({
   use: 'Nebulex.Cache',
   isSetup: true,
   when: names.map((name) => ({ given: 'adapter', is: `Nebulex.Adapters.${name}` })),

@@ -37,22 +37,22 @@ export interface PartKind extends Pick<Library, 'partition' | 'needs'> {
 
   /** A more cautious heading, used if no part satisfies `unless`. `premise` tells the reader what evidence was or was not found. */
   readonly unproven?: {
-    readonly unless: When;
+    readonly unless: AnyCondition;
     readonly heading: string;
     readonly premise: string;
     /** Replaces the partition behaviour in the unproven case. The kind then has no `consistency`. */
     readonly instead?: Pick<PartKind, 'glance' | 'partition'>;
   };
 
-  readonly found?: readonly Trace[];
+  readonly found?: readonly DetectionPattern[];
   /** More specific kinds. A part belongs to the first variant whose `when` holds. */
-  readonly variants?: readonly (PartKind & { readonly when: When })[];
+  readonly variants?: readonly (PartKind & { readonly when: AnyCondition })[];
   /**
    * Conditional adjustments: a note beside the part, or a different `heal` text. `{definer}` in `heal` expands to the module that a
    * `defines` condition matched.
    */
   readonly cases?: readonly {
-    readonly when: When;
+    readonly when: AnyCondition;
     readonly note?: string;
     readonly heal?: readonly [full: string, brief: string];
     /** Whether the note limits the kind's guarantees. The review repeats such notes next to its answers. */
@@ -63,7 +63,7 @@ export interface PartKind extends Pick<Library, 'partition' | 'needs'> {
 }
 
 /** A pattern that detects a part in code. Set one of `child`, `use`, `registry`, `calls` and `toOtherNode`. */
-export interface Trace {
+export interface DetectionPattern {
   /** Matches where this module is started, as a child or by `start_link`. */
   readonly child?: string;
   /** Matches modules that name this module in `use` or `@behaviour`. */
@@ -80,8 +80,8 @@ export interface Trace {
    * first template that can be filled in is used.
    */
   readonly name?: string | readonly string[];
-  readonly when?: When;
-  readonly unless?: When;
+  readonly when?: AnyCondition;
+  readonly unless?: AnyCondition;
   /** Matches inherit the variant of the parts that earlier patterns found, if those all share one. */
   readonly likeTheOthers?: true;
   /** Whether the pattern applies only if the earlier patterns find nothing. */
@@ -91,7 +91,7 @@ export interface Trace {
 }
 
 /** A condition, or a list of which at least one must hold. */
-export type When = Condition | readonly Condition[];
+export type AnyCondition = Condition | readonly Condition[];
 
 /** Without `is` or `isNot`, a condition only tests for presence. docs/contributing/libraries.md has an example of each form. */
 export type Condition = { readonly is?: string; readonly isNot?: string } & (
@@ -105,27 +105,33 @@ export type Condition = { readonly is?: string; readonly isNot?: string } & (
   | { readonly omits: string; readonly orSetBy: readonly string[] }
 );
 
-const usual = (purpose: PartKind['purpose'], consistency: Consistency | undefined, ...glance: AtAGlance) => ({
+const partPreset = (purpose: PartKind['purpose'], consistency: Consistency | undefined, ...glance: AtAGlance) => ({
   purpose,
   glance,
   ...(consistency && { consistency }),
 });
-const reachable = 'Available if the database is reachable';
+const needsDatabaseText = 'Available if the database is reachable';
 
 // Presets for common behaviours: `{ ...library, ...copyPerSide, id, heading, found }` is a complete `PartKind`.
 /** For libraries that start a process, and restart it on the side of a partition that lost it. */
-export const copyPerSide = usual('one holder', 'one-per-side', 'Runs its own copy', 'Runs its own copy', 'One copy is stopped');
+export const copyPerSide = partPreset('one holder', 'one-per-side', 'Runs its own copy', 'Runs its own copy', 'One copy is stopped');
 /** For plain name registries, where each side of a partition can register the same name. */
-export const namePerSide = usual(
+export const namePerSide = partPreset(
   'one holder',
   'one-per-side',
   'Can register a name',
   'Can register the same name',
   'One process is stopped',
 );
-export const needsMajority = usual('consensus', 'majority', 'Available with a quorum', 'Unavailable without a quorum', 'Catches up');
-export const needsDatabase = usual('database', 'outside', reachable, reachable, 'Continues from the database');
-export const merges = usual('merged data', 'merged', 'Accepts writes', 'Accepts writes', 'Merges both sides');
-export const delivers = usual('messages', undefined, 'Delivers on its own side', 'Delivers on its own side', 'Missed messages are lost');
+export const needsMajority = partPreset('consensus', 'majority', 'Available with a quorum', 'Unavailable without a quorum', 'Catches up');
+export const needsDatabase = partPreset('database', 'outside', needsDatabaseText, needsDatabaseText, 'Continues from the database');
+export const mergesOnHeal = partPreset('merged data', 'merged', 'Accepts writes', 'Accepts writes', 'Merges both sides');
+export const deliversPerSide = partPreset(
+  'messages',
+  undefined,
+  'Delivers on its own side',
+  'Delivers on its own side',
+  'Missed messages are lost',
+);
 /** For node-local copies of data. Whether one goes stale in a partition depends on the code that fills it. */
-export const localCopy = usual('cache', undefined, 'Uses its local copy', 'Uses its local copy', 'Stale if it missed an update');
+export const localCopy = partPreset('cache', undefined, 'Uses its local copy', 'Uses its local copy', 'Stale if it missed an update');

@@ -1,6 +1,6 @@
 /** Process groups of OTP. */
 import { downAfter } from './erlang';
-import { functionsOf, type Hover } from './hover';
+import { type Hover, qualifiedFunctionNames } from './hover';
 import type { Functions } from './library';
 import type { PartKind } from './part';
 
@@ -12,7 +12,7 @@ export const functions: Functions = [
 
 export const hovers: readonly Hover[] = [
   {
-    functions: functionsOf(':pg', 'join leave get_members which_groups monitor monitor_scope'),
+    functions: qualifiedFunctionNames(':pg', 'join leave get_members which_groups monitor monitor_scope'),
     split: `Each group contains only the members on this side, once the other nodes are considered down (${downAfter}).`,
     heal: 'The nodes exchange their members again. Until then, they may see different ones.',
     rules: ['pg-misuse'],
@@ -33,9 +33,9 @@ export const parts: readonly PartKind[] = [
     needs: ['Treat the members as the processes that can be reached now, not as all processes. Do not elect a leader from them.'],
     rules: /^pg-/,
     found: [
-      { calls: functionsOf(':pg', 'start_link/0 join/2 get_members/1 monitor_scope/0'), name: 'default scope' },
-      { calls: functionsOf(':pg', 'start_link/1 start/1 join/3 get_members/2 monitor_scope/1'), name: 'scope {0}' },
-      { calls: functionsOf(':pg2', 'join create'), name: '`:pg2`' },
+      { calls: qualifiedFunctionNames(':pg', 'start_link/0 join/2 get_members/1 monitor_scope/0'), name: 'default scope' },
+      { calls: qualifiedFunctionNames(':pg', 'start_link/1 start/1 join/3 get_members/2 monitor_scope/1'), name: 'scope {0}' },
+      { calls: qualifiedFunctionNames(':pg2', 'join create'), name: '`:pg2`' },
     ],
   },
 ];

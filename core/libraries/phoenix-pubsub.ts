@@ -1,7 +1,7 @@
 /** Phoenix.PubSub and Phoenix.Tracker: broadcasts and presence across connected nodes. */
 import { type Hover, hoverOf, hoversOf } from './hover';
 import type { Functions, Library, Packages } from './library';
-import { delivers, merges, type PartKind } from './part';
+import { deliversPerSide, mergesOnHeal, type PartKind } from './part';
 
 export const tracker: Library = {
   name: 'Phoenix.Tracker or Phoenix.Presence',
@@ -39,7 +39,7 @@ export const functions: Functions = [
   ['Phoenix.Tracker', 'writes store', 'track update', { value: 4, leaves: 'is replicated to other nodes' }],
 ];
 
-const withAdapter: PartKind = {
+const customAdapterKind: PartKind = {
   id: 'pubsub-adapter',
   heading: '`Phoenix.PubSub` with a custom adapter',
   purpose: 'messages',
@@ -56,16 +56,16 @@ const withAdapter: PartKind = {
   ],
 };
 
-const servers: PartKind = {
+const pubsubServerKind: PartKind = {
   ...pubsub,
-  ...delivers,
+  ...deliversPerSide,
   id: 'pubsub',
   heading: '`Phoenix.PubSub`',
   rules: /^pubsub-/,
   found: [{ child: 'Phoenix.PubSub', name: ['{name}', '`Phoenix.PubSub`'] }],
   variants: [
     {
-      ...withAdapter,
+      ...customAdapterKind,
       when: [
         { given: 'adapter', isNot: 'Phoenix.PubSub.PG2' },
         { given: 0, is: 'adapter:' },
@@ -74,20 +74,25 @@ const servers: PartKind = {
   ],
 };
 
-const telling = 'broadcast broadcast! broadcast_from broadcast_from! subscribe';
-const tracking = 'track untrack update list get_by_key';
+const pubsubFunctionNames = 'broadcast broadcast! broadcast_from broadcast_from! subscribe';
+const trackerFunctionNames = 'track untrack update list get_by_key';
 
 export const hovers: readonly Hover[] = [
-  ...hoversOf(servers, 'Phoenix.PubSub', `child_spec direct_broadcast direct_broadcast! ${telling}`, 'pubsub-pool-size-varies'),
-  ...hoversOf(servers, 'Phoenix.Endpoint', telling, 'pubsub-pool-size-varies'),
-  hoverOf(tracker, 'Phoenix.Tracker', tracking, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
-  hoverOf(tracker, 'Phoenix.Presence', tracking, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
+  ...hoversOf(
+    pubsubServerKind,
+    'Phoenix.PubSub',
+    `child_spec direct_broadcast direct_broadcast! ${pubsubFunctionNames}`,
+    'pubsub-pool-size-varies',
+  ),
+  ...hoversOf(pubsubServerKind, 'Phoenix.Endpoint', pubsubFunctionNames, 'pubsub-pool-size-varies'),
+  hoverOf(tracker, 'Phoenix.Tracker', trackerFunctionNames, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
+  hoverOf(tracker, 'Phoenix.Presence', trackerFunctionNames, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
 ];
 
 export const parts: readonly PartKind[] = [
   {
     ...tracker,
-    ...merges,
+    ...mergesOnHeal,
     id: 'tracker',
     heading: 'Phoenix Presence and trackers',
     glance: ['Lists its own side', 'Lists its own side', 'Merges both sides'],
@@ -97,7 +102,7 @@ export const parts: readonly PartKind[] = [
       { use: 'Phoenix.Tracker', isSetup: true },
     ],
   },
-  servers,
+  pubsubServerKind,
 ];
 
 /** A tracker drops a silent replica after 30 s. */

@@ -23,14 +23,23 @@ export const usualNames = { 'Phoenix.Endpoint': /\bEndpoint$|^endpoint$/, 'Phoen
 
 export const pureModules = ['Phoenix.Component', 'Plug.Conn'];
 
-const server = 'handle_info/2 handle_call/3 handle_cast/2 terminate/2';
-const live = { isProcess: true, per: 'LiveView' } as const;
+const genServerCallbacks = 'handle_info/2 handle_call/3 handle_cast/2 terminate/2';
+const liveViewTraits = { isProcess: true, per: 'LiveView' } as const;
 
 export const behaviours: Behaviours = {
   Plug: { callbacks: 'init/1 call/2', per: 'request', takes: { struct: 'Plug.Conn', variable: 'conn' } },
-  'Phoenix.LiveView': { ...live, callbacks: `mount/3 handle_params/3 handle_event/3 handle_async/3 ${server}`, usedAs: 'live_view' },
-  'Phoenix.LiveComponent': { ...live, callbacks: 'mount/1 update/2 handle_event/3 handle_async/3', usedAs: 'live_component' },
-  'Phoenix.Channel': { callbacks: `join/3 handle_in/3 handle_out/3 ${server}`, isProcess: true, per: 'connection', usedAs: 'channel' },
+  'Phoenix.LiveView': {
+    ...liveViewTraits,
+    callbacks: `mount/3 handle_params/3 handle_event/3 handle_async/3 ${genServerCallbacks}`,
+    usedAs: 'live_view',
+  },
+  'Phoenix.LiveComponent': { ...liveViewTraits, callbacks: 'mount/1 update/2 handle_event/3 handle_async/3', usedAs: 'live_component' },
+  'Phoenix.Channel': {
+    callbacks: `join/3 handle_in/3 handle_out/3 ${genServerCallbacks}`,
+    isProcess: true,
+    per: 'connection',
+    usedAs: 'channel',
+  },
   'Phoenix.Socket.Transport': { callbacks: 'init/1 connect/1 handle_in/2 handle_info/2 terminate/2', isProcess: true, per: 'connection' },
   'Phoenix.Tracker': { callbacks: 'init/1 handle_diff/2 handle_info/2', isProcess: true },
   'Phoenix.Presence': { callbacks: 'init/1 handle_metas/4 fetch/2', isProcess: true },

@@ -44,7 +44,7 @@ export const poolerNames = /bouncer|pooler|supavisor|pgcat/i;
 /** The default ports of PgBouncer and of Supavisor in transaction mode. */
 export const poolerPorts = /\b(?:6432|6543)\b/;
 
-const competes = 'Competes if the database is reachable';
+const competesForLockText = 'Competes if the database is reachable';
 
 export const sessionLock: PartKind = {
   ...advisoryLock,
@@ -57,7 +57,7 @@ export const sessionLock: PartKind = {
     minority: 'The same. If the holder’s session ends, the database releases the lock, and the holder may not notice at once.',
     heal: 'Work that a former holder did without the lock remains.',
   },
-  glance: [competes, competes, 'A former holder may have kept working'],
+  glance: [competesForLockText, competesForLockText, 'A former holder may have kept working'],
 };
 
 export const transactionLock: PartKind = {
@@ -70,7 +70,7 @@ export const transactionLock: PartKind = {
     minority: 'The same. If the holder’s session ends, the database rolls its transaction back and releases the lock.',
     heal: 'Effects outside the database are not rolled back.',
   },
-  glance: [competes, competes, 'Interrupted transactions are rolled back'],
+  glance: [competesForLockText, competesForLockText, 'Interrupted transactions are rolled back'],
   needs: ['Protected writes in the same transaction as the lock.'],
 };
 
@@ -84,6 +84,6 @@ export const rowLease: PartKind = {
     minority: 'The same. A holder that cannot reach the database is not told when another node takes over.',
     heal: 'Work that a former holder did without the lease remains.',
   },
-  glance: [competes, competes, 'A former holder may have kept working'],
+  glance: [competesForLockText, competesForLockText, 'A former holder may have kept working'],
   needs: ['An expiry by the database’s clock, and a fencing token in every protected write.'],
 };

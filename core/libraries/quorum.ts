@@ -16,13 +16,13 @@ export const visibleNodesCaveat =
   'Compute the quorum from the configured number of voters. The number of visible nodes shrinks during a partition, ' +
   'so each side would have its own majority.';
 
-export function isSize(n: number): boolean {
+export function isValidClusterSize(n: number): boolean {
   return Number.isSafeInteger(n) && n >= 1;
 }
 
 /** Returns the smallest majority of `n` members. An invalid `n` gives NaN, which makes `<` and `>=` checks false. */
 export function majority(n: number): number {
-  return isSize(n) ? Math.floor(n / 2) + 1 : Number.NaN;
+  return isValidClusterSize(n) ? Math.floor(n / 2) + 1 : Number.NaN;
 }
 
 /** Returns how many of `n` members may fail while a majority remains, or NaN for an invalid `n`. */
@@ -40,17 +40,19 @@ export function hasQuorum(reachable: number, n: number): boolean {
  * for an invalid count.
  */
 export function recommendedVoters(nodes: number): number {
-  if (!isSize(nodes)) return Number.NaN;
+  if (!isValidClusterSize(nodes)) return Number.NaN;
   if (nodes <= 2) return nodes;
   return Math.min(5, nodes % 2 === 0 ? nodes - 1 : nodes);
 }
 
 /** Returns a row for each valid cluster size. */
 export function quorumTable(sizes: readonly number[]): readonly QuorumRow[] {
-  return sizes.filter(isSize).map((n) => ({ n, majority: majority(n), tolerated: toleratedFailures(n), note: noteOn(n) }));
+  return sizes
+    .filter(isValidClusterSize)
+    .map((n) => ({ n, majority: majority(n), tolerated: toleratedFailures(n), note: caveatForSize(n) }));
 }
 
-function noteOn(n: number): string {
+function caveatForSize(n: number): string {
   if (n === 1) return 'No replica. A restart is an outage, and a lost disk means lost data.';
   if (n === 2) return 'Tolerates no failure. A third voter would tolerate one.';
   if (n % 2 === 0) return `Tolerates no more failures than ${n - 1} voters, and each write waits for one more.`;

@@ -1,4 +1,4 @@
-import { functionsOf, type Hover, hoverOf } from './hover';
+import { type Hover, hoverOf, qualifiedFunctionNames } from './hover';
 import type { Behaviours, Functions, Library, Packages, Replacements } from './library';
 import { needsMajority, type PartKind } from './part';
 
@@ -65,7 +65,7 @@ export const hovers: readonly Hover[] = [
       'A membership change is a command. The majority side commits it. On the minority side it returns `{:timeout, server_id}` and may still take effect later.',
   },
   {
-    functions: functionsOf(':ra', 'start_cluster start_or_restart_cluster'),
+    functions: qualifiedFunctionNames(':ra', 'start_cluster start_or_restart_cluster'),
     split:
       'Forms the cluster only if a majority of the listed members can be reached. Otherwise, it returns `{:error, :cluster_not_formed}`.',
     heal: 'Members that could not be started are listed in `{:ok, started, not_started}` and must be started later.',
@@ -89,7 +89,7 @@ export const parts: readonly PartKind[] = [
     rules: /^ra-/,
     found: [
       { use: ':ra_machine' },
-      { calls: functionsOf(':ra', 'start_cluster start_or_restart_cluster start_server'), name: 'cluster started in {module}' },
+      { calls: qualifiedFunctionNames(':ra', 'start_cluster start_or_restart_cluster start_server'), name: 'cluster started in {module}' },
     ],
   },
 ];
@@ -144,9 +144,12 @@ export const clusterStarts = [':ra.start_cluster', ':ra.start_or_restart_cluster
  */
 export const membership = {
   words: /:ra(?:_server_proc)?\b|:khepri_cluster/,
-  forming: functionsOf(':ra', 'start_cluster start_or_restart_cluster start_server'),
+  forming: qualifiedFunctionNames(':ra', 'start_cluster start_or_restart_cluster start_server'),
   forcing: [':ra.force_delete_server', ':ra_server_proc.force_shrink_members_to_current_member', ':khepri_cluster.reset'],
-  changing: [...functionsOf(':ra', 'add_member remove_member leave_and_terminate leave_and_delete_server'), ':khepri_cluster.join'],
+  changing: [
+    ...qualifiedFunctionNames(':ra', 'add_member remove_member leave_and_terminate leave_and_delete_server'),
+    ':khepri_cluster.join',
+  ],
 };
 
 export const reformedCluster: PartKind = {

@@ -20,10 +20,15 @@ export const redis: Library = {
 };
 
 const commands = { reads: ['GET', 'HGET'], writes: { SET: 2, SETEX: 3, HSET: 3 } };
-const atomic = '`INCRBY`, a Lua script, or `WATCH` with `MULTI`';
+const atomicAlternative = '`INCRBY`, a Lua script, or `WATCH` with `MULTI`';
 
 export const functions: Functions = [
-  ['Redix', 'writes store', 'command noreply_command', { store: 0, commands, atomic, value: 1, leaves: 'is sent to Redis' }],
+  [
+    'Redix',
+    'writes store',
+    'command noreply_command',
+    { store: 0, commands, atomic: atomicAlternative, value: 1, leaves: 'is sent to Redis' },
+  ],
   ['Redix', 'writes store', 'pipeline transaction_pipeline noreply_pipeline', { value: 1, leaves: 'is sent to Redis' }],
 ];
 
@@ -43,7 +48,7 @@ export const redisModules = {
   packages: ['redix'],
 };
 
-const competes = 'Competes if Redis is reachable';
+const competesForLockText = 'Competes if Redis is reachable';
 
 export const redisLock: PartKind = {
   id: 'redis-lock',
@@ -55,7 +60,7 @@ export const redisLock: PartKind = {
     minority: 'The same. A holder is not told when its key expires, or is lost in a failover of Redis.',
     heal: 'Work that a former holder did without the lock remains.',
   },
-  glance: [competes, competes, 'A former holder may have kept working'],
+  glance: [competesForLockText, competesForLockText, 'A former holder may have kept working'],
   needs: redis.needs,
 };
 
@@ -65,5 +70,5 @@ export const redisClaim: PartKind = {
   id: 'redis-claim',
   heading: 'Keys claimed in Redis with `NX`, as a lock or a marker',
   partition: { ...redisLock.partition, heal: 'A key that expired or was lost can be claimed a second time.' },
-  glance: [competes, competes, 'A lost key can be claimed again'],
+  glance: [competesForLockText, competesForLockText, 'A lost key can be claimed again'],
 };

@@ -10,12 +10,12 @@ export const functions: Functions = [
   ['Redlock', 'takes lock', 'lock/2'],
 ];
 
-const locks = 'Takes locks if it reaches a majority of the Redis servers. A holder is not notified when its lock expires.';
-const brief = 'Locks if most Redis servers are reachable';
+const partitionText = 'Takes locks if it reaches a majority of the Redis servers. A holder is not notified when its lock expires.';
+const briefPartitionText = 'Locks if most Redis servers are reachable';
 
 const redlock: Library = {
   name: 'Redlock',
-  partition: { majority: locks, minority: locks, heal: 'Locks that could not be released expire.' },
+  partition: { majority: partitionText, minority: partitionText, heal: 'Locks that could not be released expire.' },
   needs: ['An odd number of independent Redis servers.', 'Work that finishes within the `ttl`, in seconds: there is no fencing token.'],
   references: ['https://hexdocs.pm/redlock'],
 };
@@ -28,7 +28,7 @@ export const parts: readonly PartKind[] = [
     heading: 'Redlock locks',
     purpose: 'one holder',
     consistency: 'lease',
-    glance: [brief, brief, 'Stale locks expire'],
+    glance: [briefPartitionText, briefPartitionText, 'Stale locks expire'],
     found: [{ child: 'Redlock' }, { calls: ['Redlock.lock/2', 'Redlock.transaction/3'] }],
     cases: [{ when: { given: 'cluster' }, note: 'Each key needs the majority of its own group of servers.' }],
   },

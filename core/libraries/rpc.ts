@@ -1,6 +1,6 @@
 /** Remote calls of OTP. */
 import { downAfter } from './erlang';
-import { functionsOf, type Hover } from './hover';
+import { type Hover, qualifiedFunctionNames } from './hover';
 import type { Functions } from './library';
 import type { PartKind } from './part';
 
@@ -24,7 +24,7 @@ export const functions: Functions = [
 ];
 
 const unknownOutcome = 'Nothing is retried, and the caller cannot know whether the call was executed. Retry only idempotent calls.';
-const lost = {
+const lostMessageTexts = {
   split: `Messages to the other side are silently lost, unless the network is back before the node is considered down (${downAfter}).`,
   heal: 'Lost messages are not resent. If the message must arrive, request a reply.',
 };
@@ -48,20 +48,20 @@ export const remoteSend: Hover = {
     'Process.send',
     'Process.send_after',
   ],
-  ...lost,
+  ...lostMessageTexts,
   rules: [],
   reference: 'https://www.erlang.org/doc/system/distributed.html',
 };
 
 export const hovers: readonly Hover[] = [
   {
-    functions: functionsOf(':rpc', 'call block_call pinfo'),
+    functions: qualifiedFunctionNames(':rpc', 'call block_call pinfo'),
     split: `A call to the other side waits for its timeout, or without one until the node is considered down (${downAfter}). Then it returns \`{:badrpc, reason}\`.`,
     heal: unknownOutcome,
     rules: ['rpc-infinite-timeout', 'rpc-badrpc-unhandled'],
   },
   {
-    functions: functionsOf(':erpc', 'call receive_response wait_response'),
+    functions: qualifiedFunctionNames(':erpc', 'call receive_response wait_response'),
     split: `A call to the other side waits for its timeout, or without one until the node is considered down (${downAfter}). Then it raises \`{:erpc, :timeout}\` or \`{:erpc, :noconnection}\`.`,
     heal: unknownOutcome,
     rules: ['rpc-infinite-timeout'],
@@ -80,16 +80,16 @@ export const hovers: readonly Hover[] = [
   },
   {
     functions: [
-      ...functionsOf(':rpc', 'cast abcast eval_everywhere'),
-      ...functionsOf(':erpc', 'cast multicast'),
+      ...qualifiedFunctionNames(':rpc', 'cast abcast eval_everywhere'),
+      ...qualifiedFunctionNames(':erpc', 'cast multicast'),
       'GenServer.abcast',
       ':gen_server.abcast',
     ],
-    ...lost,
+    ...lostMessageTexts,
     rules: ['node-spawn-unmonitored'],
   },
   {
-    functions: functionsOf('Node', 'spawn spawn_link'),
+    functions: qualifiedFunctionNames('Node', 'spawn spawn_link'),
     split: 'Always returns a pid, but starts nothing on an unreachable node.',
     heal: 'Nothing is started later. `Node.spawn_monitor` reports it with `{:DOWN, ref, :process, pid, :noconnection}`.',
     rules: ['node-spawn-unmonitored'],

@@ -3,12 +3,12 @@
 import { serverCallbacks } from './erlang';
 import type { Behaviours } from './library';
 
-const server = { isProcess: true, isServer: true } as const;
+const genServerTraits = { isProcess: true, isServer: true } as const;
 
 export const behaviours: Behaviours = {
-  GenStage: { callbacks: `${serverCallbacks} handle_demand/2 handle_events/3 handle_subscribe/4 handle_cancel/3`, ...server },
+  GenStage: { callbacks: `${serverCallbacks} handle_demand/2 handle_events/3 handle_subscribe/4 handle_cancel/3`, ...genServerTraits },
   Connection: { callbacks: `${serverCallbacks} connect/2 disconnect/2`, isProcess: true },
-  GenStateMachine: { callbacks: 'init/1 handle_event/4 terminate/3 code_change/4', ...server, anyOfArity: 3 },
+  GenStateMachine: { callbacks: 'init/1 handle_event/4 terminate/3 code_change/4', ...genServerTraits, anyOfArity: 3 },
   Broadway: { callbacks: 'handle_message/3 handle_batch/4 handle_failed/2 prepare_messages/2', per: 'pool' },
   WebSockex: { callbacks: 'handle_connect/2 handle_frame/2 handle_cast/2 handle_info/2 handle_disconnect/2 terminate/2', isProcess: true },
 };

@@ -31,9 +31,9 @@ export const packages: Packages = {
   swarm: { cluster: true, version: '3.4.0', recoversInMs: 20_000, warmsUpInMs: 6000, bootsApartMs: 2000 },
 };
 
-const naming = 'register_name unregister_name whereis_name whereis_or_register_name send';
+const registryFunctionNames = 'register_name unregister_name whereis_name whereis_or_register_name send';
 
-export const hovers = modules.map((module) => hoverOf(swarm, module, naming, 'swarm-static-quorum-misconfigured'));
+export const hovers = modules.map((module) => hoverOf(swarm, module, registryFunctionNames, 'swarm-static-quorum-misconfigured'));
 
 export const parts: readonly PartKind[] = [
   { ...swarm, ...namePerSide, id: 'swarm', heading: 'Swarm names', rules: /^swarm-/, found: modules.map((registry) => ({ registry })) },

@@ -1,6 +1,6 @@
 /** syn: a distributed process registry with process groups. */
 import { downAfter } from './erlang';
-import { functionsOf, type Hover, hoverOf } from './hover';
+import { type Hover, hoverOf, qualifiedFunctionNames } from './hover';
 import type { Behaviours, Functions, Library, Packages } from './library';
 import { namePerSide, type PartKind } from './part';
 
@@ -18,18 +18,28 @@ export const syn: Library = {
   references: ['https://hexdocs.pm/syn'],
 };
 
-const leaves = 'is replicated to other nodes';
-const taken = '{:error, :taken}';
+const replicatedToNodes = 'is replicated to other nodes';
+const nameTakenResult = '{:error, :taken}';
 
 export const functions: Functions = [
   [':syn', 'finds processes', 'lookup whereis_name whereis', { absent: 'undefined' }],
   [':syn', 'finds processes', 'members', { visible: 'with this node' }],
   [':syn', 'lists nodes', 'subcluster_nodes', { visible: 'others' }],
-  [':syn', 'registers name', 'register/3 register/4', { name: 1, process: 2, value: 3, taken, leaves, guarded: true }],
-  [':syn', 'listens', 'join/3 join/4', { value: 3, leaves }],
+  [
+    ':syn',
+    'registers name',
+    'register/3 register/4',
+    { name: 1, process: 2, value: 3, taken: nameTakenResult, leaves: replicatedToNodes, guarded: true },
+  ],
+  [':syn', 'listens', 'join/3 join/4', { value: 3, leaves: replicatedToNodes }],
   // Before version 3 there were no scopes.
-  [':syn', 'registers name', 'register/2 register/3', { before: ['syn', '3'], name: 0, process: 1, value: 2, taken, leaves }],
-  [':syn', 'listens', 'join/2 join/3', { before: ['syn', '3'], value: 2, leaves }],
+  [
+    ':syn',
+    'registers name',
+    'register/2 register/3',
+    { before: ['syn', '3'], name: 0, process: 1, value: 2, taken: nameTakenResult, leaves: replicatedToNodes },
+  ],
+  [':syn', 'listens', 'join/2 join/3', { before: ['syn', '3'], value: 2, leaves: replicatedToNodes }],
 ];
 
 export const packages: Packages = { syn: { cluster: true, version: '3.4.1', requirement: '~> 3.3' } };
@@ -37,7 +47,7 @@ export const packages: Packages = { syn: { cluster: true, version: '3.4.1', requ
 export const hovers: readonly Hover[] = [
   hoverOf(syn, ':syn', 'register unregister lookup whereis_name', 'syn-wall-clock-conflict'),
   {
-    functions: functionsOf(':syn', 'join leave members publish'),
+    functions: qualifiedFunctionNames(':syn', 'join leave members publish'),
     split: `Each group contains only the members on this side, once the other nodes are considered down (${downAfter}).`,
     heal: 'The nodes exchange their members again. Messages published in the meantime do not reach the other side.',
     rules: [],
@@ -45,7 +55,8 @@ export const hovers: readonly Hover[] = [
   },
 ];
 
-const resolved = '`{definer}.resolve_registry_conflict/4` chooses the process that keeps the name. It must also stop the other one.';
+const customResolverText =
+  '`{definer}.resolve_registry_conflict/4` chooses the process that keeps the name. It must also stop the other one.';
 
 export const parts: readonly PartKind[] = [
   {
@@ -72,7 +83,7 @@ export const parts: readonly PartKind[] = [
       { calls: [':syn.add_node_to_scopes'], name: 'scopes {0}', isSetup: true },
       { calls: [':syn.join/3', ':syn.join/4'], name: 'groups in scope {0}' },
     ],
-    cases: [{ when: { defines: 'resolve_registry_conflict/4' }, heal: [resolved, 'The resolver decides'] }],
+    cases: [{ when: { defines: 'resolve_registry_conflict/4' }, heal: [customResolverText, 'The resolver decides'] }],
   },
 ];
 

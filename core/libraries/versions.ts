@@ -44,13 +44,13 @@ export function compareVersions(a: string, b: string): number {
 }
 
 /** Returns the prefix that semver-compatible versions share: `2` for `2.14.0`, `0.6` for `0.6.4`. */
-export function seriesOf(version: string): string {
+export function releaseSeriesOf(version: string): string {
   const [first = '', second = ''] = version.split('.');
   return first === '0' ? `0.${second}` : first;
 }
 
 /** The version of a requirement that allows only one: `== 1.2.3` or `1.2.3`. */
-export const pinnedBy = (requirement: string): string | undefined => /^\s*(?:==\s*)?(\d+\.\d+\.\d\S*)\s*$/.exec(requirement)?.[1];
+export const pinnedVersionOf = (requirement: string): string | undefined => /^\s*(?:==\s*)?(\d+\.\d+\.\d\S*)\s*$/.exec(requirement)?.[1];
 
 /** Whether a Mix requirement allows a version above this one. */
 export function allowsNewerThan(requirement: string, version: string): boolean {

@@ -1,23 +1,23 @@
 /** Runs a rule on the expanded form of a file (its IR with wrapper calls inlined), and maps the findings and edits back to the source. */
 
 import { callersOfFunction, placeOf } from '../analysis/calls/call-graph';
-import { type Expansion, type Operations, operationsIn } from '../analysis/solver/operations';
+import { type Expansion, type InlinedFile, inlineWrappersIn } from '../analysis/solver/operations';
 import type { Sources } from '../analysis/sources/source-file';
 import { type Code, codeAround } from '../analysis/summaries/project-code';
 import { onlyForwards, type Wrapper, wrapperOf } from '../analysis/summaries/wrappers';
 import { type FileFacts, type FunctionDef, findModule, fullNameOf, functionClauseOf, functionsIn, groupBy, onceFor } from '../elixir/facts';
-import { apart, OutOfSteps } from '../elixir/step-budget';
+import { OutOfSteps, withSeparateBudget } from '../elixir/step-budget';
 import { once } from '../incremental/reads';
 import { splitName } from '../libraries/functions';
-import { asDeclared } from '../project/evidence';
+import { withClusterSetting } from '../project/evidence';
 import { contains, overlaps, type Place, type Range } from '../text/positions';
-import type { Context, Finding, Related, Rule, Severity, SuggestedEdit, Suggestion } from './rule';
-import { helperOf, inlinedFileOf } from './wrappers/inlined-edits';
+import type { Context, Finding, RelatedPlace, Rule, Severity, SuggestedEdit, Suggestion } from './rule';
+import { inlinedFileOf, wrapperDefinitionOf } from './wrappers/inlined-edits';
 
 /** If a wrapper has more callers than this, its findings are reported without checking those callers. */
 const maxCallers = 8;
 
-const lightestFirst: readonly Severity[] = ['hint', 'info', 'warning', 'error'];
+const leastSevereFirst: readonly Severity[] = ['hint', 'info', 'warning', 'error'];
 
 export interface CheckOptions {
   /** If set, enables a fast mode: a rule with no finding in the unexpanded file is run on the expanded form only if its id is listed. */
@@ -32,12 +32,12 @@ export interface CheckOptions {
 type Checker = (rule: Rule, context: Context) => Iterable<Finding>;
 
 /** The state of one rule's run on one file. */
-interface Run {
+interface RuleRun {
   readonly rule: Rule;
   readonly context: Context;
   readonly written: FileFacts;
   readonly code: Code;
-  operationsOf(file: FileFacts): Operations;
+  operationsOf(file: FileFacts): InlinedFile;
   /** Returns the rule's findings in the expanded form of a file: this one, or one that defines or calls a wrapper. */
   findingsIn(file: FileFacts): readonly Finding[];
   /** Returns the rule's findings in the unexpanded file. Used for their edits, and in the fast mode. */
@@ -48,8 +48,8 @@ interface Run {
 export function checkerOf(written: FileFacts, options: CheckOptions, isInlined = false): Checker {
   const { project } = options.context;
   const code = codeAround(written, project);
-  const operationsOf = onceFor((file: FileFacts) => operationsIn(file, project?.code));
-  const inlinedEdits = once(() => (isInlined ? undefined : apart(() => inlinedEditsIn(written, options))));
+  const operationsOf = onceFor((file: FileFacts) => inlineWrappersIn(file, project?.code));
+  const inlinedEdits = once(() => (isInlined ? undefined : withSeparateBudget(() => inlinedEditsIn(written, options))));
 
   function withInlinedEdits(rule: Rule, finding: Finding): Finding {
     if (finding.fix || !(rule.fixable || rule.hasSuggestions) || !isNearWrapper(operationsOf(written), finding)) return finding;
@@ -66,7 +66,7 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
     if (rule.last || rule.readsSummaries) return yield* rule.check(written, context);
     const check = onceFor((file: FileFacts) => [...rule.check(file, context)]);
     const findingsIn = (file: FileFacts) => check(operationsOf(file).file());
-    const run: Run = { rule, context, written, code, operationsOf, findingsIn, asWritten: () => check(written) };
+    const run: RuleRun = { rule, context, written, code, operationsOf, findingsIn, asWritten: () => check(written) };
     const found: Finding[] = [];
     let findings: readonly Finding[] = found;
     try {
@@ -74,7 +74,7 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
       if (isQuick && run.asWritten().every(({ silencedBy }) => silencedBy)) return yield* run.asWritten();
       const placed = unlessTooComplex(() => (operationsOf(written).file() === written ? undefined : mappedFindings(run)));
       for (const finding of placed ?? (isQuick ? run.asWritten() : rule.check(written, context))) found.push(finding);
-      findings = unlessTooComplex(() => found.map((finding) => withInlinedEdits(rule, clearedByCallers(run, finding)))) ?? found;
+      findings = unlessTooComplex(() => found.map((finding) => withInlinedEdits(rule, silenceIfCallersAreSafe(run, finding)))) ?? found;
     } finally {
       // If the rule runs out of steps, keep the findings that it has produced so far.
       yield* findings;
@@ -84,7 +84,7 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
 
 function unlessTooComplex<Answer>(work: () => Answer): Answer | undefined {
   try {
-    return apart(work);
+    return withSeparateBudget(work);
   } catch (error) {
     if (error instanceof OutOfSteps) return undefined;
     throw error;
@@ -97,7 +97,7 @@ function inlinedEditsIn(written: FileFacts, options: CheckOptions): ((rule: Rule
   const sources = real?.sources ?? options.sources;
   const inlined = sources && inlinedFileOf(written, real?.code, sources);
   if (!inlined) return undefined;
-  const project = real && asDeclared(real.supposing(new Map([[written.path, inlined.text]])), options.cluster);
+  const project = real && withClusterSetting(real.supposing(new Map([[written.path, inlined.text]])), options.cluster);
   const context = { ...options.context, ...(project && { project }) };
   const file = (project?.sources ?? sources).of(written.path, inlined.text).facts();
   const check = checkerOf(file, { ...options, context, expandFor: undefined }, true);
@@ -117,19 +117,19 @@ function findingAt(findings: readonly Finding[], at: Range): Finding | undefined
 }
 
 /** Returns `range`, plus the definitions in this file of the wrappers and constants that were inlined there. */
-const sourcesOf = ({ substitutions }: Operations, range: Range): readonly Range[] => [
+const withInlinedOrigins = ({ substitutions }: InlinedFile, range: Range): readonly Range[] => [
   range,
   ...substitutions.flatMap(({ at, from }) => (overlaps(at, range) ? from : [])),
 ];
 
-function isNearWrapper({ opaque, substitutions }: Operations, finding: Finding): boolean {
+function isNearWrapper({ opaque, substitutions }: InlinedFile, finding: Finding): boolean {
   const near = [...opaque, ...substitutions.flatMap(({ at, from }) => [at, ...from])];
-  return placesOf(finding).some((range) => near.some((each) => overlaps(each, range)));
+  return rangesInFileOf(finding).some((range) => near.some((each) => overlaps(each, range)));
 }
 
 /** Maps the findings of the expanded form to source ranges. Findings with the same range are sorted most severe first. */
-function mappedFindings(run: Run): readonly Finding[] {
-  const weightOf = ({ severity = run.rule.severity, strict }: Finding): number => (strict ? 0 : lightestFirst.indexOf(severity) + 1);
+function mappedFindings(run: RuleRun): readonly Finding[] {
+  const weightOf = ({ severity = run.rule.severity, strict }: Finding): number => (strict ? 0 : leastSevereFirst.indexOf(severity) + 1);
   const mapped = run.findingsIn(run.written).flatMap((finding) => mappedToText(run, finding));
   // Only the first finding with a given `about` is reported, so restore source order after moving findings into their wrappers.
   if (run.rule.reportsAtOrigin && mapped.some(({ alsoAt }) => alsoAt)) mapped.sort((a, b) => a.range.start - b.range.start);
@@ -138,7 +138,7 @@ function mappedFindings(run: Run): readonly Finding[] {
 }
 
 /** Takes a finding's edits from a run on the unexpanded file, since edits work on source text. Suggestions are still built lazily. */
-function withWrittenEdits({ rule, asWritten }: Run, finding: Finding): Finding {
+function withWrittenEdits({ rule, asWritten }: RuleRun, finding: Finding): Finding {
   if (finding.silencedBy) return finding;
   const places = [finding.range, finding.alsoAt ?? finding.range];
   const builder = once(() => unlessTooComplex(() => places.flatMap((at) => findingAt(asWritten(), at) ?? [])[0]) ?? finding);
@@ -148,7 +148,7 @@ function withWrittenEdits({ rule, asWritten }: Run, finding: Finding): Finding {
 }
 
 /** Maps one finding back to the source. If a wrapper is wrong regardless of its caller, the findings at its calls are dropped. */
-function mappedToText(run: Run, finding: Finding): readonly Finding[] {
+function mappedToText(run: RuleRun, finding: Finding): readonly Finding[] {
   const { written, context } = run;
   const { range } = finding;
   const { expansions, substitutions, opaque } = run.operationsOf(written);
@@ -159,10 +159,10 @@ function mappedToText(run: Run, finding: Finding): readonly Finding[] {
   const origin = run.rule.reportsAtOrigin && range.origin;
   const holdsOrigin = (wrapper: Wrapper) => origin && findModule(written, splitName(wrapper.name).module);
   const isReportedInside = (wrapper: Wrapper) =>
-    context.rpcWrappers.includes(wrapper.name) || (!holdsOrigin(wrapper) && isWrongAlone(run, wrapper));
+    context.rpcWrappers.includes(wrapper.name) || (!holdsOrigin(wrapper) && hasFindingInWrapper(run, wrapper));
   if (callsAt(range).some(({ path }) => path.some(isReportedInside))) return [];
-  const path = origin ? [] : [...new Set(placesOf(finding).flatMap(callsAt))].flatMap((expansion) => pathOf(run, expansion));
-  const atCall = inWrittenText(finding, path, opaque);
+  const path = origin ? [] : [...new Set(rangesInFileOf(finding).flatMap(callsAt))].flatMap((expansion) => wrapperChainOf(run, expansion));
+  const atCall = withSourceRanges(finding, path, opaque);
   const alsoAt = origin ? atCall.range : (range.origin ?? range.usedAt);
   const cause = origin ? undefined : sharedCauseOf(finding, callsAt(range));
   return [withWrittenEdits(run, { ...(cause && { cause }), ...atCall, ...(origin && { range: origin }), ...(alsoAt && { alsoAt }) })];
@@ -177,7 +177,7 @@ function sharedCauseOf({ range, related = [], defect, about }: Finding, calls: r
 
 const summaryOf = (code: Code, name: string, arity: number) => code.functionsNamed(name).find((fn) => fn.arity === arity);
 
-const pathOf = ({ code, written }: Run, { path, operation }: Expansion): readonly Related[] =>
+const wrapperChainOf = ({ code, written }: RuleRun, { path, operation }: Expansion): readonly RelatedPlace[] =>
   path.flatMap(({ name, parameters: { length: arity } }, at) => {
     const called = (path[at + 1]?.name ?? operation).replace(/^(?:Kernel)?\./, '');
     const fn = summaryOf(code, name, arity);
@@ -188,25 +188,26 @@ const pathOf = ({ code, written }: Run, { path, operation }: Expansion): readonl
     return { message, range, ...(fn.path !== written.path && { path: fn.path }) };
   });
 
-const holds = ({ clauses }: FunctionDef, { range }: Finding): boolean => clauses.some(({ clause }) => contains(clause.range, range));
+const containsFinding = ({ clauses }: FunctionDef, { range }: Finding): boolean =>
+  clauses.some(({ clause }) => contains(clause.range, range));
 
 /** Whether the rule has a finding in the wrapper itself, whoever calls it. */
-function isWrongAlone({ written, code, findingsIn }: Run, wrapper: Wrapper): boolean {
-  const helper = helperOf(wrapper, written, code);
-  return helper !== undefined && findingsIn(helper.home).some((each) => !each.silencedBy && holds(helper.def, each));
+function hasFindingInWrapper({ written, code, findingsIn }: RuleRun, wrapper: Wrapper): boolean {
+  const helper = wrapperDefinitionOf(wrapper, written, code);
+  return helper !== undefined && findingsIn(helper.home).some((each) => !each.silencedBy && containsFinding(helper.def, each));
 }
 
-function clearedByCallers(run: Run, finding: Finding): Finding {
+function silenceIfCallersAreSafe(run: RuleRun, finding: Finding): Finding {
   // A finding with `about` is reported at only one of its locations, so its absence in the callers proves nothing.
   if (finding.silencedBy || finding.about !== undefined) return finding;
-  const def = functionsIn(run.written).find((each) => holds(each, finding));
-  const call = def && clearingCall(run, run.written, def);
+  const def = functionsIn(run.written).find((each) => containsFinding(each, finding));
+  const call = def && safeCallSiteOf(run, run.written, def);
   const message = 'Each caller of this function avoids the problem, as this one does.';
   return call ? { ...finding, silencedBy: { ...call, message } } : finding;
 }
 
 /** If `def` is a wrapper that only forwards its arguments, and the rule reports none of its callers, returns its first call site. */
-function clearingCall(run: Run, home: FileFacts, def: FunctionDef, hops = 2): Place | undefined {
+function safeCallSiteOf(run: RuleRun, home: FileFacts, def: FunctionDef, hops = 2): Place | undefined {
   const { written, code, operationsOf, findingsIn } = run;
   const fn = onlyForwards(wrapperOf(def, home)) ? summaryOf(code, fullNameOf(def), def.arity) : undefined;
   const calls = fn ? callersOfFunction(code, fn).map(placeOf) : [];
@@ -215,20 +216,20 @@ function clearingCall(run: Run, home: FileFacts, def: FunctionDef, hops = 2): Pl
     const expansion = file && operationsOf(file).expansions.find(({ call }) => call.callee.start === callee.start);
     const caller = file && expansion && functionClauseOf(file, expansion.call);
     if (!file || !caller) return false;
-    const reported = findingsIn(file).flatMap(({ range, silencedBy }) => (silencedBy ? [] : sourcesOf(operationsOf(file), range)));
+    const reported = findingsIn(file).flatMap(({ range, silencedBy }) => (silencedBy ? [] : withInlinedOrigins(operationsOf(file), range)));
     if (!reported.some((range) => contains(caller.clause.range, range))) return true;
-    return hops > 0 && clearingCall(run, file, caller.def, hops - 1) !== undefined;
+    return hops > 0 && safeCallSiteOf(run, file, caller.def, hops - 1) !== undefined;
   };
   return calls.length <= maxCallers && calls.every(isCleared) ? calls[0] : undefined;
 }
 
-const placesOf = ({ range, related = [] }: Finding): readonly Range[] => [
+const rangesInFileOf = ({ range, related = [] }: Finding): readonly Range[] => [
   range,
   ...related.flatMap((place) => (place.path ? [] : place.range)),
 ];
 
 /** Reduces a finding's ranges to plain offsets, adds `path` to its related places, and drops edits if they or it touch inlined code. */
-function inWrittenText(finding: Finding, path: readonly Related[], opaque: readonly Range[]): Finding {
+function withSourceRanges(finding: Finding, path: readonly RelatedPlace[], opaque: readonly Range[]): Finding {
   const { related = [], fix, suggestions, silencedBy, ...rest } = finding;
   const offsets = <Placed extends { readonly range: Range }>({ range: { start, end }, ...all }: Placed) => ({
     ...all,

@@ -3,25 +3,27 @@
  * apply to each location.
  */
 import { groupBy } from '../elixir/facts';
-import { counted } from '../text/words';
+import { countWithNoun } from '../text/words';
 import type { LintFinding } from './finding';
-import type { Related, Severity } from './rule';
+import type { RelatedPlace, Severity } from './rule';
 
 /** A related place made from another finding with the same cause. `finding` gives access to its edits. */
-interface OtherPlace extends Related {
+interface MergedPlace extends RelatedPlace {
   readonly finding: LintFinding;
 }
 
-const gravestFirst: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
+const mostSevereFirst: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
 
-const weightOf = ({ severity }: LintFinding): number => gravestFirst.indexOf(severity);
+const severityRankOf = ({ severity }: LintFinding): number => mostSevereFirst.indexOf(severity);
 
 /**
  * For each defect, keeps only the findings of the most severe rule; in a tie, a fallback rule loses. If a finding of the defect is in
  * `suppressed`, those of all other rules are dropped.
  */
 export function onePerDefect(findings: readonly LintFinding[], suppressed: readonly LintFinding[]): readonly LintFinding[] {
-  const bestFirst = [...findings].sort((a, b) => weightOf(a) - weightOf(b) || Number(!b.rule.isFallback) - Number(!a.rule.isFallback));
+  const bestFirst = [...findings].sort(
+    (a, b) => severityRankOf(a) - severityRankOf(b) || Number(!b.rule.isFallback) - Number(!a.rule.isFallback),
+  );
   const groups = groupBy([...suppressed, ...bestFirst], ({ defect }) => defect);
   return findings.flatMap((finding) => {
     const same = finding.defect === undefined ? [] : (groups.get(finding.defect) ?? []);
@@ -42,9 +44,9 @@ const causeOf = ({ rule, cause }: LintFinding): string | undefined => (cause ===
 export const hasSameCause = (a: LintFinding, b: LintFinding): boolean => a.cause !== undefined && causeOf(a) === causeOf(b);
 
 /** Merges a file's findings by cause. The first of the most severe is kept, and lists the others as related places. */
-export function folded(findings: readonly LintFinding[]): readonly LintFinding[] {
+export function mergeByCause(findings: readonly LintFinding[]): readonly LintFinding[] {
   const groups = groupBy(
-    [...findings].sort((a, b) => weightOf(a) - weightOf(b)),
+    [...findings].sort((a, b) => severityRankOf(a) - severityRankOf(b)),
     causeOf,
   );
   return findings.flatMap((finding) => {
@@ -56,7 +58,7 @@ export function folded(findings: readonly LintFinding[]): readonly LintFinding[]
 
 function withPlaces(finding: LintFinding, others: readonly LintFinding[]): LintFinding {
   const places = others.map(
-    (other): OtherPlace => ({
+    (other): MergedPlace => ({
       message: other.message === finding.message ? 'The same cause.' : other.message,
       range: other.range,
       finding: other,
@@ -64,16 +66,16 @@ function withPlaces(finding: LintFinding, others: readonly LintFinding[]): LintF
   );
   return {
     ...finding,
-    message: `${finding.message} Also in ${counted(others.length, 'more place')}.`,
+    message: `${finding.message} Also in ${countWithNoun(others.length, 'more place')}.`,
     related: [...(finding.related ?? []), ...places.sort((a, b) => a.range.start - b.range.start)],
   };
 }
 
 /** Returns the finding behind a related place that `mergeByCause` created. */
-export const findingAt = (place: Related): LintFinding | undefined => (place as Partial<OtherPlace>).finding;
+export const findingAt = (place: RelatedPlace): LintFinding | undefined => (place as Partial<MergedPlace>).finding;
 
 /** Returns a finding and all findings that were merged into it. */
-export const placesOf = (finding: LintFinding): readonly LintFinding[] => [
+export const mergedFindingsOf = (finding: LintFinding): readonly LintFinding[] => [
   finding,
   ...(finding.related ?? []).flatMap((place) => findingAt(place) ?? []),
 ];

@@ -47,19 +47,19 @@ export const baselinePath = /^[^/\\:][^\\:]*\.json$/;
 export const emptyConfiguration: Configuration = { rules: new Map(), overrides: [], rpcWrappers: [], exclude: [] };
 
 /** Settings from outside `.netsplit.json`, such as command-line flags or editor settings. */
-export interface Asked {
+export interface UserSettings {
   /** Severities by rule id, for all files. */
   readonly levels: ReadonlyMap<string, Level>;
   readonly profile?: Profile;
 }
 
-export function withAsked(configuration: Configuration, { levels: rules, profile }: Asked): Configuration {
+export function overrideWithSettings(configuration: Configuration, { levels: rules, profile }: UserSettings): Configuration {
   const overrides = rules.size === 0 ? configuration.overrides : [...configuration.overrides, { files: ['**'], rules }];
   return { ...configuration, overrides, ...(profile && { profile }) };
 }
 
 /** Applies settings, such as an editor's, only where the configuration has no value of its own. */
-export function withDefaults(configuration: Configuration, { levels: rules, profile }: Asked): Configuration {
+export function withDefaults(configuration: Configuration, { levels: rules, profile }: UserSettings): Configuration {
   return { ...(profile && { profile }), ...configuration, rules: new Map([...rules, ...configuration.rules]) };
 }
 
@@ -88,7 +88,7 @@ function matches(globs: readonly string[], path: string): boolean {
 /** Protects the recursive JSON parser from a stack overflow. A valid configuration is at most four levels deep. */
 const maxDepth = 100;
 
-function beyondDepth(text: string): ConfigurationError | undefined {
+function nestingErrorOf(text: string): ConfigurationError | undefined {
   const scanner = createScanner(text, true);
   let depth = 0;
   for (scanner.scan(); scanner.getTokenOffset() < text.length; scanner.scan()) {
@@ -107,7 +107,7 @@ export function parseConfiguration(
   text: string,
   rules: readonly Rule[],
 ): { readonly configuration: Configuration; readonly errors: readonly ConfigurationError[] } {
-  const tooDeep = beyondDepth(text);
+  const tooDeep = nestingErrorOf(text);
   if (tooDeep) return { configuration: emptyConfiguration, errors: [tooDeep] };
   const ids = rules.map((rule) => rule.id);
   const errors: ConfigurationError[] = [];
@@ -138,7 +138,7 @@ export function parseConfiguration(
     profile(node) {
       configuration.profile = profiles.find((known) => known === node.value);
       if (!configuration.profile)
-        report(node, `\`profile\` must be one of ${listed(profiles)}.${didYouMean(String(node.value), profiles)}`);
+        report(node, `\`profile\` must be one of ${quotedList(profiles)}.${didYouMean(String(node.value), profiles)}`);
     },
     cluster(node) {
       if (node.type === 'boolean') configuration.cluster = node.value;
@@ -199,7 +199,7 @@ export function parseConfiguration(
       }
       const level = levels.find((known) => known === value.value);
       if (level) read.set(id, level);
-      else report(value, `The severity of \`${id}\` must be one of ${listed(levels)}.${didYouMean(String(value.value), levels)}`);
+      else report(value, `The severity of \`${id}\` must be one of ${quotedList(levels)}.${didYouMean(String(value.value), levels)}`);
     }
     return read;
   }
@@ -212,7 +212,7 @@ export function parseConfiguration(
       const name = String(key.value);
       const reader = known.includes(name) ? readers[name] : undefined;
       if (reader) reader(value);
-      else report(key, `Unknown key \`${name}\`. Expected one of ${listed(known)}.${didYouMean(name, known)}`);
+      else report(key, `Unknown key \`${name}\`. Expected one of ${quotedList(known)}.${didYouMean(name, known)}`);
     }
     return node.type === 'object';
   }
@@ -273,7 +273,7 @@ function typeName(node: Node): string {
   return node.type === 'null' ? 'null' : node.type === 'object' || node.type === 'array' ? `an ${node.type}` : `a ${node.type}`;
 }
 
-function listed(names: readonly string[]): string {
+function quotedList(names: readonly string[]): string {
   return names.map((name) => `\`${name}\``).join(', ');
 }
 

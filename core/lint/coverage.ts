@@ -1,7 +1,7 @@
 /** Whether the tables in `core/libraries` describe the version of a library that a project uses, and what may be reported if they do not. */
 
 import { packageOf } from '../libraries/functions';
-import { allowsNewerThan, compareVersions, pinnedBy, seriesOf } from '../libraries/versions';
+import { allowsNewerThan, compareVersions, pinnedVersionOf, releaseSeriesOf } from '../libraries/versions';
 import { type ProjectFacts, versionOf } from '../project/project';
 import type { Basis, Finding } from './rule';
 
@@ -18,7 +18,7 @@ type Dependencies = Pick<ProjectFacts, 'dependencies'> | undefined;
 /** The locked version, or the only one that the requirement allows. */
 export function exactVersionOf(project: Dependencies, name: string): string | undefined {
   const dependency = project?.dependencies.get(name);
-  return dependency?.locked ?? pinnedBy(dependency?.requirement ?? '');
+  return dependency?.locked ?? pinnedVersionOf(dependency?.requirement ?? '');
 }
 
 export function coverageOf(project: Dependencies, name: string): Coverage {
@@ -27,7 +27,7 @@ export function coverageOf(project: Dependencies, name: string): Coverage {
   if (!dependency || described === undefined) return 'known';
   const lowest = versionOf(project, name);
   if (lowest !== undefined && compareVersions(lowest, described) > 0)
-    return seriesOf(lowest) === seriesOf(described) ? 'undescribed' : 'incompatible';
+    return releaseSeriesOf(lowest) === releaseSeriesOf(described) ? 'undescribed' : 'incompatible';
   return dependency.locked === undefined && allowsNewerThan(dependency.requirement ?? '', described) ? 'unlocked' : 'known';
 }
 
@@ -35,7 +35,7 @@ export const isReportable = (coverage: Coverage, basis: Basis): boolean =>
   coverage === 'known' || basis === 'misspelling' || (basis === 'known-mistake' && coverage !== 'incompatible');
 
 /** If the tables are known not to cover the library's version, caps the finding at `warning` and marks its fix as unsafe. */
-export function qualified(finding: Finding, coverage: Coverage, name: string): Finding {
+export function downgradeIfUnverified(finding: Finding, coverage: Coverage, name: string): Finding {
   if (coverage === 'known' || coverage === 'unlocked') return finding;
   const { severity = 'error', fix, message } = finding;
   return {
@@ -47,9 +47,10 @@ export function qualified(finding: Finding, coverage: Coverage, name: string): F
 }
 
 /** Filters and downgrades findings for the project's version of a library. `basis` defaults to `known-mistake`. */
-export function* forVersion(project: Dependencies, name: string, findings: Iterable<Finding>): Iterable<Finding> {
+export function* findingsForVersion(project: Dependencies, name: string, findings: Iterable<Finding>): Iterable<Finding> {
   const coverage = coverageOf(project, name);
-  for (const finding of findings) if (isReportable(coverage, finding.basis ?? 'known-mistake')) yield qualified(finding, coverage, name);
+  for (const finding of findings)
+    if (isReportable(coverage, finding.basis ?? 'known-mistake')) yield downgradeIfUnverified(finding, coverage, name);
 }
 
 /** The basis of a finding about a name that is not among the known ones. */

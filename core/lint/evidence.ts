@@ -17,7 +17,7 @@ export interface RuleFacts {
 
 export function factsOfRule({ id, summary, category }: Rule): RuleFacts {
   const { rationale, references, examples } = pageOf({ id });
-  return { id, summary, category, rationale, references, examples: examples.map(({ markdown, withOneRemedy, ...example }) => example) };
+  return { id, summary, category, rationale, references, examples: examples.map(({ markdown, withOneCorrection, ...example }) => example) };
 }
 
 /** The parts of a finding that generated documents show. */

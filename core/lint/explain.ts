@@ -3,7 +3,7 @@
  * generate`.
  */
 
-import { fenced } from '../text/markdown';
+import { fencedCodeLines } from '../text/markdown';
 import { pageOf } from './pages/index';
 import type { Page, PageSection, ShownExample } from './pages/page';
 import type { Rule } from './rule';
@@ -17,14 +17,14 @@ export function explain(rule: Rule, { proof, reason, sections, references }: Pag
     reason,
     ...sections.map(sectionText),
     '## Defaults',
-    table(rule),
+    metadataTable(rule),
     ...(proof === undefined ? [] : [proof]),
     ...(rule.onlyInCluster
       ? [
           'If the project shows no sign of a cluster, this is reported as `info`. To declare a cluster, set `"cluster": true` in `.netsplit.json`. `netsplit check --explain-project` lists the signs.',
         ]
       : []),
-    ...switching(rule),
+    ...enableOrDisableSection(rule),
     ...(references.length > 0 ? ['## References', references.map((url) => `- <${url}>`).join('\n')] : []),
   ].join('\n\n')}\n`;
 }
@@ -36,9 +36,9 @@ const briefWordLimit = 400;
 /** Renders a short page for assistants: the reason, the wrong and the right code, and each prose section that fits the word limit. */
 export function explainBriefly(rule: Rule): string {
   const { reason, sections, examples } = pageOf(rule);
-  const code = sections.find(({ kind }) => kind === 'excerpt')?.markdown ?? examples[0]?.withOneRemedy ?? '';
+  const code = sections.find(({ kind }) => kind === 'excerpt')?.markdown ?? examples[0]?.withOneCorrection ?? '';
   const parts = [`${rule.id}: ${rule.summary}`, reason, code];
-  const footer = `Full page: \`netsplit explain ${rule.id}\`. To suppress a finding: \`${comment(rule)}\``;
+  const footer = `Full page: \`netsplit explain ${rule.id}\`. To suppress a finding: \`${suppressionComment(rule)}\``;
   for (const section of sections.filter(({ kind }) => kind === 'prose').map(sectionText)) {
     const words = [...parts, section, footer].join(' ').split(/\s+/);
     if (words.length < briefWordLimit) parts.push(section);
@@ -49,7 +49,7 @@ export function explainBriefly(rule: Rule): string {
 /** The example on the rule's page that shows reported code and its correction. */
 export function correctedExampleOf(rule: Rule): ShownExample | undefined {
   const { examples } = pageOf(rule);
-  const paired = examples.find(({ withOneRemedy }) => withOneRemedy !== undefined);
+  const paired = examples.find(({ withOneCorrection }) => withOneCorrection !== undefined);
   // If the correction is in a different file from the finding, it is a separate example that starts with "With `path`".
   return paired ?? examples.find(({ good, markdown }) => good !== undefined && /^With `/m.test(markdown));
 }
@@ -62,13 +62,13 @@ export function reasonOf({ rationale }: Pick<Page, 'rationale'>): string {
 }
 
 /** Returns the kinds of edit that a rule provides: `safe`, `unsafe` or `suggestion`. */
-export const editsOf = ({ fixable, hasSuggestions }: Rule): readonly string[] => [
+export const editKindsOf = ({ fixable, hasSuggestions }: Rule): readonly string[] => [
   ...(fixable ? [fixable] : []),
   ...(hasSuggestions ? ['suggestion'] : []),
 ];
 
-function table(rule: Rule): string {
-  const fix = editsOf(rule).join(', ').replace('unsafe', 'unsafe: review the result') || 'none';
+function metadataTable(rule: Rule): string {
+  const fix = editKindsOf(rule).join(', ').replace('unsafe', 'unsafe: review the result') || 'none';
   return [
     '| Category | Severity | Fix | On by default |',
     '| --- | --- | --- | --- |',
@@ -76,16 +76,16 @@ function table(rule: Rule): string {
   ].join('\n');
 }
 
-const block = (language: string, code: string): string => fenced(language, code).join('\n').trimEnd();
+const codeBlock = (language: string, code: string): string => fencedCodeLines(language, code).join('\n').trimEnd();
 
-function comment(rule: Rule): string {
+function suppressionComment(rule: Rule): string {
   return `# netsplit:disable-for-${rule.last ? 'this-file' : 'next-line'} ${rule.id} -- why this is safe here`;
 }
 
-function switching(rule: Rule): readonly string[] {
+function enableOrDisableSection(rule: Rule): readonly string[] {
   const place = rule.last ? 'one file' : 'one line';
-  const off = block('elixir', comment(rule));
-  const setting = (level: string) => block('json', `{ "rules": { "${rule.id}": "${level}" } }`);
+  const off = codeBlock('elixir', suppressionComment(rule));
+  const setting = (level: string) => codeBlock('json', `{ "rules": { "${rule.id}": "${level}" } }`);
   if (rule.strict) {
     return [
       '## Turn it on',

@@ -3,7 +3,7 @@
  */
 import type { Rule } from './rule';
 
-const reported: readonly Omit<Rule, 'triggers' | 'check'>[] = [
+const labRuleMetadata: readonly Omit<Rule, 'triggers' | 'check'>[] = [
   {
     id: 'race-call-fails',
     summary: 'A call raises, exits or never returns when it overlaps with another.',
@@ -168,7 +168,7 @@ const reported: readonly Omit<Rule, 'triggers' | 'check'>[] = [
   },
 ];
 
-export const labRules: readonly Rule[] = reported.map((rule) => ({ ...rule, triggers: {}, check: () => [] }));
+export const labRules: readonly Rule[] = labRuleMetadata.map((rule) => ({ ...rule, triggers: {}, check: () => [] }));
 
 export function labRule(id: string): Rule | undefined {
   return labRules.find((rule) => rule.id === id);

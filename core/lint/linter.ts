@@ -1,6 +1,6 @@
 /** Runs the rules on a file's facts, and applies suppression comments and configured severities to their findings. */
 
-import { type Settled, settle } from '../analysis/conditions';
+import { type ConditionResult, checkCondition } from '../analysis/conditions';
 import { addToGroup, callsTo, type FileFacts, groupBy } from '../elixir/facts';
 import { OutOfSteps, withBudget } from '../elixir/step-budget';
 import { manifestFacts } from '../project/manifests';
@@ -11,13 +11,13 @@ import { type CheckOptions, checkerOf } from './behind-wrappers';
 import { onePerDefect } from './causes';
 import type { Level } from './configuration';
 import { makesLineTooLong } from './edits/basic';
-import { withoutOrphans } from './edits/orphans';
+import { withUnusedNamesRemoved } from './edits/orphans';
 import type { LintFinding } from './finding';
 import { labRule } from './lab-rules';
-import { purposeOf } from './local-on-purpose';
+import { localStoreCommentAt } from './local-on-purpose';
 import { formerRulesOf, retiredRule } from './retired';
 import type { Context, Finding, Rule, Suggestion, SuppressedRule, Suppression } from './rule';
-import { weigh } from './severity';
+import { assignSeverity } from './severity';
 import { type Directive, type NamedRule, parseDirectives } from './suppression';
 
 export type { LintFinding };
@@ -30,7 +30,7 @@ export interface LintResult {
   /** Rules that threw (a bug in the rule) or ran out of steps. Other rules are unaffected. */
   readonly failures: readonly Failure[];
   /** Findings that were dropped because of `silencedBy` or an `unless` condition, with the reason in `by`. */
-  readonly settled: readonly (Finding & { readonly rule: Rule; readonly by: Settled })[];
+  readonly settled: readonly (Finding & { readonly rule: Rule; readonly by: ConditionResult })[];
 }
 
 export interface Failure {
@@ -68,21 +68,21 @@ export function lint(file: FileFacts, options: LintOptions): LintResult {
   const candidates = new Set(options.candidates ?? options.rules);
   const raising = callsTo(file, ['?.assert_raise', 'ExUnit.Assertions.assert_raise']);
   const check = checkerOf(file, options);
-  return judged(file, options, candidates, (rule, context) => {
+  return runRules(file, options, candidates, (rule, context) => {
     if (!candidates.has(rule)) return { findings: [], decided: !file.broken };
     const watched = watchProject(context);
     // Findings inside `assert_raise` are dropped: that code is wrong on purpose.
-    const { found, failure } = answersOf(rule, () => check(rule, watched.context));
+    const { found, failure } = collectWithinBudget(rule, () => check(rule, watched.context));
     const findings = found
       .filter(({ range }) => !raising.some((call) => contains(call.range, range)))
-      .map((finding) => withFormattedFix(file, withWholeEdits(file, finding)));
+      .map((finding) => withFormattedFix(file, withCleanupEdits(file, finding)));
     return { findings, ...(failure && { failure }), decided: !failure && !watched.missed() && !file.broken };
   });
 }
 
-function withWholeEdits(file: FileFacts, { fix, suggestions, ...finding }: Finding): Finding {
+function withCleanupEdits(file: FileFacts, { fix, suggestions, ...finding }: Finding): Finding {
   const whole = <Edit extends Pick<Suggestion, 'edits'>>(edit: Edit): readonly Edit[] => {
-    const edits = withoutOrphans(file, edit.edits);
+    const edits = withUnusedNamesRemoved(file, edit.edits);
     return edits ? [{ ...edit, edits }] : [];
   };
   const [wholeFix] = fix ? whole(fix) : [];
@@ -108,7 +108,7 @@ export function lintProject(project: ProjectFacts, rules: readonly Rule[]): Proj
   const findings = new Map<string, Map<Rule, Finding[]>>();
   const failures: Failure[] = [];
   for (const rule of rules) {
-    const { found, failure } = answersOf(rule, () => rule.checkProject?.(project) ?? []);
+    const { found, failure } = collectWithinBudget(rule, () => rule.checkProject?.(project) ?? []);
     if (failure) failures.push(failure);
     for (const { path, ...finding } of found) {
       const ofFile = findings.get(path) ?? new Map<Rule, Finding[]>();
@@ -131,16 +131,19 @@ export function lintManifest(manifest: Manifest, project: ProjectResult | undefi
   const file = manifestFacts(manifest.path, manifest.text);
   const made = project?.findings.get(manifest.path);
   const failed = new Set(project?.failures.map(({ rule }) => rule));
-  return judged(file, options, new Set(made?.keys()), (rule, context) => {
+  return runRules(file, options, new Set(made?.keys()), (rule, context) => {
     const decided = project !== undefined && !failed.has(rule);
     if (!rule.last) return { findings: made?.get(rule) ?? [], decided };
-    const { found, failure } = answersOf(rule, () => rule.check(file, context));
+    const { found, failure } = collectWithinBudget(rule, () => rule.check(file, context));
     return { findings: found, ...(failure && { failure }), decided: decided && !failure };
   });
 }
 
 /** Runs a rule under the step budget. Partial results are kept if it runs out of steps, and discarded if it throws anything else. */
-function answersOf<Answer>(rule: Rule, ask: () => Iterable<Answer>): { readonly found: readonly Answer[]; readonly failure?: Failure } {
+function collectWithinBudget<Answer>(
+  rule: Rule,
+  ask: () => Iterable<Answer>,
+): { readonly found: readonly Answer[]; readonly failure?: Failure } {
   const found: Answer[] = [];
   try {
     withBudget(ruleBudget, () => {
@@ -153,7 +156,7 @@ function answersOf<Answer>(rule: Rule, ask: () => Iterable<Answer>): { readonly 
 }
 
 /** A rule's raw output for one file. `decided` means that the check was complete, so the absence of a finding is reliable. */
-interface Said {
+interface RuleOutput {
   readonly findings: readonly Finding[];
   readonly failure?: Failure;
   readonly decided: boolean;
@@ -163,11 +166,11 @@ interface Said {
  * Runs the rules through `ask`, and applies conditions, severities and suppression comments. Rules outside `triggeredRules` are skipped
  * unless the file has a suppression comment.
  */
-function judged(
+function runRules(
   file: FileFacts,
   options: LintOptions,
-  speaking: ReadonlySet<Rule>,
-  ask: (rule: Rule, context: Context) => Said,
+  triggeredRules: ReadonlySet<Rule>,
+  ask: (rule: Rule, context: Context) => RuleOutput,
 ): LintResult {
   const findings: LintFinding[] = [];
   const suppressed: (LintFinding & { readonly reason?: string })[] = [];
@@ -178,56 +181,64 @@ function judged(
   const decided = new Set<string>();
   const used = new Set<NamedRule>();
   /** Each rule's findings so far, including suppressed ones. Used for `yieldsTo`. */
-  const said = new Map<string, Finding[]>();
+  const findingsByRule = new Map<string, Finding[]>();
 
   function run(rule: Rule, context: Context): void {
     // A rule that was not triggered matters only for detecting unused suppression comments.
-    if ((directives.length === 0 && !speaking.has(rule)) || !isEnabled(rule, options)) return;
+    if ((directives.length === 0 && !triggeredRules.has(rule)) || !isEnabled(rule, options)) return;
     const own = { level: options.levelOf(rule), isConfigured: options.isConfigured?.(rule) ?? false };
     const answer = ask(rule, context);
     if (answer.failure) failures.push(answer.failure);
     if (answer.decided && own.level !== 'off') decided.add(rule.id);
     if (answer.findings.length === 0) return;
-    const commentsOn = (finding: Finding) => directives.flatMap((directive) => namesFor(directive, rule, finding));
-    for (const same of groupBy([...standing(answer.findings, rule, context)], ({ range }) => `${range.start}-${range.end}`).values()) {
+    const commentsOn = (finding: Finding) => directives.flatMap((directive) => matchingSuppressions(directive, rule, finding));
+    for (const same of groupBy(
+      [...applyConditions(answer.findings, rule, context)],
+      ({ range }) => `${range.start}-${range.end}`,
+    ).values()) {
       // Findings from several callers can share a range in their wrapper. A comment at one caller must not suppress the others.
       const finding = same.find((each) => commentsOn(each).length === 0) ?? (same[0] as Finding);
-      if (rule.yieldsTo?.some((id) => said.get(id)?.some(({ range }) => isBeside(file.text, range, finding.range)))) continue;
+      if (rule.yieldsTo?.some((id) => findingsByRule.get(id)?.some(({ range }) => overlapsOrSharesLine(file.text, range, finding.range))))
+        continue;
       const former = finding.formerRule && configuredFormerRules(rule, options).find(({ id }) => id === finding.formerRule);
       const { level, isConfigured } = former ? { level: options.levelOf(former), isConfigured: true } : own;
       for (const { name } of same.flatMap(commentsOn)) used.add(name);
       if (level === 'off') continue;
-      const weighed = { ...weigh(finding, rule, { cluster: options.cluster, project: context.project, file, level, isConfigured }), rule };
+      const weighed = {
+        ...assignSeverity(finding, rule, { cluster: options.cluster, project: context.project, file, level, isConfigured }),
+        rule,
+      };
       const first =
         commentsOn(finding)[0] ??
-        (rule.isAboutLocalStore && purposeOf(context.project?.code, { path: file.path, range: finding.range }, finding.store, file));
+        (rule.isAboutLocalStore &&
+          localStoreCommentAt(context.project?.code, { path: file.path, range: finding.range }, finding.store, file));
       if (finding.strict && !options.strict) continue;
-      addToGroup(said, rule.id, finding);
+      addToGroup(findingsByRule, rule.id, finding);
       if (!first) findings.push(weighed);
       else suppressed.push({ ...weighed, ...(first.reason !== undefined && { reason: first.reason }) });
     }
   }
 
   /** Applies `silencedBy`, `about` and `unless`. Yields the remaining findings, with the conditions' evidence as related places. */
-  function* standing(findings: readonly Finding[], rule: Rule, { project }: Context): Iterable<Finding> {
-    const told = new Map<string | undefined, Range>();
+  function* applyConditions(findings: readonly Finding[], rule: Rule, { project }: Context): Iterable<Finding> {
+    const firstRangeBySubject = new Map<string | undefined, Range>();
     for (const finding of findings) {
       if (finding.silencedBy) {
         const { message, range, path = file.path } = finding.silencedBy;
         settled.push({ ...finding, rule, by: { holds: true, message, place: { path, range } } });
         continue;
       }
-      const first = told.get(finding.about);
+      const first = firstRangeBySubject.get(finding.about);
       if (first && (first.start !== finding.range.start || first.end !== finding.range.end)) continue;
-      const answers: Settled[] = [];
+      const answers: ConditionResult[] = [];
       for (const condition of finding.unless ?? []) {
         if (!project || answers.at(-1)?.holds) break;
-        answers.push(settle(project.code, condition));
+        answers.push(checkCondition(project.code, condition));
       }
       const by = answers.find(({ holds }) => holds);
       if (by) settled.push({ ...finding, rule, by });
       if (by || (finding.unless && !project)) continue;
-      if (finding.about !== undefined) told.set(finding.about, finding.range);
+      if (finding.about !== undefined) firstRangeBySubject.set(finding.about, finding.range);
       const shown = answers.flatMap(({ message, place }) => (message !== undefined && place ? [{ message, ...place }] : []));
       yield shown.length > 0 ? { ...finding, related: [...(finding.related ?? []), ...shown] } : finding;
     }
@@ -236,7 +247,7 @@ function judged(
   for (const rule of options.rules) if (!rule.last && !rule.yieldsTo) run(rule, options.context);
   for (const rule of options.rules) if (!rule.last && rule.yieldsTo) run(rule, options.context);
   if (directives.length > 0) {
-    const suppressions = outcomes(directives, options.rules, used, decided);
+    const suppressions = suppressionOutcomes(directives, options.rules, used, decided);
     for (const rule of options.rules) if (rule.last) run(rule, { ...options.context, suppressions });
   }
   return { findings: onePerDefect(findings.sort(byPlace), suppressed), suppressed: suppressed.sort(byPlace), failures, settled };
@@ -257,19 +268,23 @@ function watchProject(context: Context): { readonly context: Context; missed(): 
 }
 
 /** Whether two ranges overlap or start on the same line. */
-function isBeside(text: string, a: Range, b: Range): boolean {
+function overlapsOrSharesLine(text: string, a: Range, b: Range): boolean {
   return overlaps(a, b) || !text.slice(Math.min(a.start, b.start), Math.max(a.start, b.start)).includes('\n');
 }
 
 /** Returns the directive's rule ids that suppress this finding, with the directive's reason. */
-function namesFor(directive: Directive, rule: Rule, finding: Finding): readonly { readonly name: NamedRule; readonly reason?: string }[] {
+function matchingSuppressions(
+  directive: Directive,
+  rule: Rule,
+  finding: Finding,
+): readonly { readonly name: NamedRule; readonly reason?: string }[] {
   if (![finding.range, finding.alsoAt].some((range) => range && directive.covers(range.start))) return [];
   const names = directive.rules.filter((name) => name.id === rule.id || name.id === finding.formerRule);
   return names.map((name) => (directive.reason === undefined ? { name } : { name, reason: directive.reason }));
 }
 
 /** Classifies each rule id in each directive as used, unused, undecided or unknown. Called before the `last` rules run. */
-function outcomes(
+function suppressionOutcomes(
   directives: readonly Directive[],
   rules: readonly Rule[],
   used: ReadonlySet<NamedRule>,

@@ -10,9 +10,9 @@ import { childrenIn } from '../project/children';
 import { contains, type Place } from '../text/positions';
 import { parseDirectives } from './suppression';
 
-const rule = 'drill-state-on-one-node';
+const localStateRuleId = 'drill-state-on-one-node';
 
-interface Purpose {
+interface LocalStoreComment {
   readonly path: string;
   readonly reason: string | undefined;
   /** The start offset of each expression that the comment covers. */
@@ -25,22 +25,22 @@ interface Purpose {
  * Finds such a comment at the given place, or at the declaration of `store` (for example `Cachex :plans`). `file`, if given, replaces the
  * project's saved copy of that file.
  */
-export function purposeOf(
+export function localStoreCommentAt(
   code: Code | undefined,
   { path, range }: Place,
   store = '',
   file?: FileFacts,
-): Pick<Purpose, 'reason'> | undefined {
-  const saved = code?.gather([new RegExp(rule)], purposesIn) ?? [];
-  const all = file ? [...purposesIn(file), ...saved.filter((each) => each.path !== file.path)] : saved;
+): Pick<LocalStoreComment, 'reason'> | undefined {
+  const saved = code?.gather([new RegExp(localStateRuleId)], localStoreCommentsIn) ?? [];
+  const all = file ? [...localStoreCommentsIn(file), ...saved.filter((each) => each.path !== file.path)] : saved;
   const name = store.slice(store.indexOf(' ') + 1);
   return all.find((each) => (each.path === path && each.starts.includes(range.start)) || each.stores.includes(name));
 }
 
-function purposesIn(file: FileFacts): readonly Purpose[] {
+function localStoreCommentsIn(file: FileFacts): readonly LocalStoreComment[] {
   const startOf = (e: Expr) => (e.kind === 'call' ? e.callee : e.range).start;
   return parseDirectives(file)
-    .filter(({ rules }) => rules.some(({ id }) => id === rule))
+    .filter(({ rules }) => rules.some(({ id }) => id === localStateRuleId))
     .map(({ covers, reason }) => {
       const covered = file.exprs.filter((e) => covers(startOf(e)));
       // The comment applies to a process if it covers its `defmodule` or its `start_link` call.
@@ -50,7 +50,7 @@ function purposesIn(file: FileFacts): readonly Purpose[] {
       const modules = starting.flatMap(({ range }) => file.modules.filter((module) => contains(module.range, range)).at(-1)?.name ?? []);
       const children = childrenIn(file).filter(({ range }) => covers(range.start));
       const named = file.exprs
-        .flatMap((e) => namesIn(e).filter((name) => name && [e, name].map(startOf).some(covers)))
+        .flatMap((e) => storeNamesIn(e).filter((name) => name && [e, name].map(startOf).some(covers)))
         .flatMap((e) => constantOf(file, e) ?? []);
       return {
         path: file.path,
@@ -62,7 +62,7 @@ function purposesIn(file: FileFacts): readonly Purpose[] {
 }
 
 /** Returns the expressions that may name a store: `:plans` in `:ets.new(:plans, [])`, `{Cachex, name: :plans}` or `{Cachex, [:plans]}`. */
-function namesIn(e: Expr): readonly (Expr | undefined)[] {
+function storeNamesIn(e: Expr): readonly (Expr | undefined)[] {
   const isChild = e.kind === 'tuple' && e.items[0]?.kind === 'alias';
   const isStarted = e.kind === 'call' && (e.name === 'start_link' || libraryFunctions.get(calledName(e))?.does === 'starts cache');
   const args = isChild ? e.items.slice(1) : isStarted ? e.args : [];

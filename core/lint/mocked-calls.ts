@@ -5,10 +5,10 @@ import { lastPart } from '../analysis/sources/project-sources';
 import type { Sources } from '../analysis/sources/source-file';
 import type { FileFacts } from '../elixir/facts';
 import { calledName } from '../elixir/ir';
-import { added, type Change, type Fault } from './gate/change';
+import { type Change, type Fault, newFaults } from './gate/change';
 
 /** Finds the tests that mock a function with Mock, Mimic, Patch or `:meck`. */
-const mocking = defineSearch('tests that mock', (called: string) => {
+const mockingTestsSearch = defineSearch('tests that mock', (called: string) => {
   const name = lastPart(called);
   const module = lastPart(called.slice(0, -name.length - 1)).replace(/\W/g, '\\$&');
   const mock = new RegExp(
@@ -24,8 +24,8 @@ const remoteCallsIn = (file: FileFacts): readonly Fault[] =>
 
 /** The caveat for an edit that removes a call which a test mocks. */
 export function mockCaveatOf({ before, after }: Omit<Change, 'project'>, sources: Sources): string | undefined {
-  for (const { name = '', reason } of added({ before: after, after: before, project: undefined }, remoteCallsIn)) {
-    const [test] = sources.where(mocking, name);
+  for (const { name = '', reason } of newFaults({ before: after, after: before, project: undefined }, remoteCallsIn)) {
+    const [test] = sources.where(mockingTestsSearch, name);
     if (test) return `Update the mock of \`${reason}\` in \`${test.path}\`.`;
   }
   return undefined;

@@ -12,7 +12,7 @@ export interface RaceShape {
   readonly differsByNode?: true;
 }
 
-export const shapes: Readonly<Record<string, RaceShape>> = {
+export const raceShapesByRule: Readonly<Record<string, RaceShape>> = {
   'cache-cleared-on-one-node': { state: 'store', hasReader: true, differsByNode: true },
   'crdt-read-modify-write': { state: 'store' },
   'ets-check-then-insert': { state: 'node' },

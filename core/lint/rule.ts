@@ -98,11 +98,11 @@ export interface Triggers {
   /** Patterns that must all match too, for when the words alone are too common. Do not use the `g` flag. */
   readonly pattern?: RegExp | readonly RegExp[];
   /** An extra condition that needs the project. If it returns false, the rule skips the file. Ignored when there is no project. */
-  when?(file: Unparsed, project: ProjectFacts): boolean;
+  when?(file: UnparsedFile, project: ProjectFacts): boolean;
 }
 
 /** The view of a file that `Triggers.when` gets, before the file is parsed. */
-export interface Unparsed {
+export interface UnparsedFile {
   readonly text: string;
   /**
    * Whether some function of the file may reach code that matches each of `words`, directly or through calls. `from` names the functions to
@@ -170,14 +170,14 @@ export interface Finding {
   readonly designKind?: DesignKind;
   /** Reports the finding only in the strict profile. Use it for findings that are correct but rarely worth acting on. */
   readonly strict?: boolean;
-  readonly related?: readonly Related[];
+  readonly related?: readonly RelatedPlace[];
   readonly fix?: Fix;
   /** Builds the suggestions, best first. Called on demand, after `check` has returned. */
   readonly suggestions?: () => readonly Suggestion[];
   /** Conditions on the rest of the project. The finding is dropped if any of them holds, or if there is no project to check them in. */
   readonly unless?: readonly Condition[];
   /** The guard that makes this code correct. The finding is not reported, and `--why` names the guard. */
-  readonly silencedBy?: Related | undefined;
+  readonly silencedBy?: RelatedPlace | undefined;
   /** A key for the finding's subject. If a rule yields several findings with the same key in a file, only the first is reported. */
   readonly about?: string;
   /** For rules with `isAboutLocalStore`: the store's kind and name, such as `Cachex :plans`, if known. */
@@ -210,7 +210,7 @@ export interface ProjectFinding extends Finding {
 }
 
 /** A secondary location that helps to explain a finding, such as the write that follows a stale read. */
-export interface Related {
+export interface RelatedPlace {
   readonly message: string;
   readonly range: Range;
   /** The file that `range` is in. Defaults to the finding's file. */

@@ -20,11 +20,11 @@ import { isLocalLock } from '../analysis/values/lock-arguments';
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { tagOf } from '../elixir/ir';
 import { distributionModules } from '../libraries/functions';
-import { evidenceOf, isUnreachable, runsAlone } from '../project/evidence';
+import { clusterEvidenceOf, isUnreachable, runsSingleInstance } from '../project/evidence';
 import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
 import { type Configuration, type Level, overrideOf } from './configuration';
-import type { Finding, Related, Rule, Severity } from './rule';
+import type { Finding, RelatedPlace, Rule, Severity } from './rule';
 
 /** The severity of a rule for a file; `path` is relative to the configuration file's directory, with `/`. */
 export function levelOf(configuration: Configuration, rule: Rule, path: string): Level {
@@ -41,7 +41,7 @@ export function isConfigured(configuration: Configuration, rule: Rule, path: str
 }
 
 /** The inputs that determine the severity of a rule's findings in one file. */
-export interface Circumstances {
+export interface SeverityContext {
   readonly level: Severity;
   readonly isConfigured: boolean;
   /** The configuration's `"cluster"` setting. */
@@ -50,16 +50,16 @@ export interface Circumstances {
   readonly file: FileFacts;
 }
 
-export interface Weighed extends Finding {
+export interface FindingWithSeverity extends Finding {
   readonly severity: Severity;
   /** The original severity, if it was lowered because there is no sign of a cluster. */
   readonly loweredFrom?: Severity;
 }
 
-const longestMessage = 160;
+const maxMessageLength = 160;
 
 /** Returns the finding with its effective severity, and an explanation if that was lowered. */
-export function weigh(finding: Finding, rule: Rule, circumstances: Circumstances): Weighed {
+export function assignSeverity(finding: Finding, rule: Rule, circumstances: SeverityContext): FindingWithSeverity {
   const { level } = circumstances;
   if (circumstances.isConfigured) return { ...finding, severity: level };
   const severity = finding.severity ?? level;
@@ -68,35 +68,36 @@ export function weigh(finding: Finding, rule: Rule, circumstances: Circumstances
   const excluded = exclusionOf(codeAround(file, project), project, { path: file.path, range: finding.range });
   if (excluded) {
     const { why: message, path, range } = excluded;
-    return lowered(finding, { message, range, ...(path !== file.path && { path }) });
+    return lowerToInfo(finding, { message, range, ...(path !== file.path && { path }) });
   }
   if (!(finding.onlyInCluster ?? rule.onlyInCluster) || mayRunInCluster(circumstances)) return { ...finding, severity };
   const message = `In a cluster this is ${severity === 'error' ? 'an error' : 'a warning'}.`;
-  return { ...lowered(finding, { message, range: finding.range }), loweredFrom: severity };
+  return { ...lowerToInfo(finding, { message, range: finding.range }), loweredFrom: severity };
 }
 
 /**
  * Lowers a finding to `info`. The reason is appended to the message if it fits. It becomes a related place if it does not fit, or has its
  * own location.
  */
-function lowered(finding: Finding, reason: Related): Weighed {
+function lowerToInfo(finding: Finding, reason: RelatedPlace): FindingWithSeverity {
   const message = `${finding.message} ${reason.message}`;
-  const fits = message.length <= longestMessage;
+  const fits = message.length <= maxMessageLength;
   const isRelated = !fits || reason.range !== finding.range;
   return { ...finding, severity: 'info', ...(fits && { message }), ...(isRelated && { related: [...(finding.related ?? []), reason] }) };
 }
 
-function mayRunInCluster({ cluster, project, file }: Circumstances): boolean {
-  return cluster ?? (!project || evidenceOf(project) !== 'none' || isOwnSign(file, project));
+function mayRunInCluster({ cluster, project, file }: SeverityContext): boolean {
+  return cluster ?? (!project || clusterEvidenceOf(project) !== 'none' || fileIndicatesCluster(file, project));
 }
 
 /**
  * Whether the file itself indicates a cluster. `{:global, name}` also works on one node, so it counts only if no deployment file shows how
  * the project runs.
  */
-function isOwnSign(file: FileFacts, project: ProjectFacts): boolean {
+function fileIndicatesCluster(file: FileFacts, project: ProjectFacts): boolean {
   return (
-    (!runsAlone(project) && callsDistribution(file)) || (project.replicas.length === 0 && !isUnreachable(project) && hasGlobalName(file))
+    (!runsSingleInstance(project) && callsDistribution(file)) ||
+    (project.replicas.length === 0 && !isUnreachable(project) && hasGlobalName(file))
   );
 }
 

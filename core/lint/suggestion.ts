@@ -2,31 +2,31 @@
 
 import { diffLines } from 'diff';
 import { firstFound, groupBy } from '../elixir/facts';
-import type { Draft, Layout } from '../elixir/layout/layout';
+import type { Layout, LayoutDraft } from '../elixir/layout/layout';
 import { lowestVersion } from '../project/mix';
 import { type Label, labelOf } from '../text/labels';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
-import { hasTabStop, markers, stopEnd, stopStart } from './edits/markers';
+import { hasTabStop, markerPattern, tabStopEnd, tabStopStart } from './edits/markers';
 import type { Refusal } from './gate/change';
 import { type EditedFile, type GateContext, refusalOf } from './gate/gate';
 import { mockCaveatOf } from './mocked-calls';
 import type { SuggestedEdit, Suggestion } from './rule';
 
 /** Marks code in a suggestion that the user has to confirm or replace. Stops with the same text are edited together. They do not nest. */
-export const tabStop = (code: string): string => stopStart + code + stopEnd;
+export const tabStop = (code: string): string => tabStopStart + code + tabStopEnd;
 
 /** A suggestion that is ready to apply. */
-export interface Offer extends Suggestion {
-  readonly edits: readonly OfferedEdit[];
+export interface PreparedSuggestion extends Suggestion {
+  readonly edits: readonly PreparedEdit[];
 }
 
 /** An edit of whole lines. Editors would reindent a snippet that starts in the middle of a line. */
-export interface OfferedEdit extends SuggestedEdit {
+export interface PreparedEdit extends SuggestedEdit {
   /** Offsets into `newText`, in order. */
   readonly tabStops?: readonly Range[];
 }
 
-export interface OfferContext extends GateContext {
+export interface SuggestionContext extends GateContext {
   readonly layout: Layout;
   /** The formatter's `line_length`. */
   readonly width: number;
@@ -37,15 +37,16 @@ export interface OfferContext extends GateContext {
 }
 
 /** Returns the suggestion ready to apply, or the reason why it is refused. */
-export function offerOf({ edits, ...label }: Suggestion, context: OfferContext): Offer | Refusal {
+export function prepareSuggestion({ edits, ...label }: Suggestion, context: SuggestionContext): PreparedSuggestion | Refusal {
   const { textOf } = context;
-  const offered: OfferedEdit[] = [];
+  const offered: PreparedEdit[] = [];
   const files: EditedFile[] = [];
   for (const [path, ofFile] of groupBy(edits, (edit) => edit.path ?? context.path)) {
     const [before, isElixir] = [textOf(path), context.isElixir(path)];
-    if (before === undefined || markers.test(before)) return { title: label.title, reason: `changes \`${path}\`, which cannot be read` };
-    const draft = draftOf(before, hasLoggerWarning(before, context) ? ofFile : ofFile.map(loggingErrors));
-    const after = isElixir ? laidOut(before, ofFile, draft, context) : draft;
+    if (before === undefined || markerPattern.test(before))
+      return { title: label.title, reason: `changes \`${path}\`, which cannot be read` };
+    const draft = draftOf(before, hasLoggerWarning(before, context) ? ofFile : ofFile.map(withLoggerError));
+    const after = isElixir ? formatDraft(before, ofFile, draft, context) : draft;
     files.push({ path, isElixir, before, after: after.text });
     offered.push(...lineEdits(before, after).map((edit) => (ofFile[0]?.path === undefined ? edit : { ...edit, path })));
   }
@@ -53,10 +54,10 @@ export function offerOf({ edits, ...label }: Suggestion, context: OfferContext):
   // A shared helper may have added a tab stop, such as for an unknown application name. That makes the edit a template.
   const editClass = label.class === 'fix' && hasTabStop(edits) ? 'template' : label.class;
   const refusal = refusalOf({ ...label, class: editClass }, files, context);
-  return refusal ?? { ...labelOf(withMocks(label, files, context)), class: editClass, edits: offered };
+  return refusal ?? { ...labelOf(withMockCaveat(label, files, context)), class: editClass, edits: offered };
 }
 
-function withMocks(label: Label, files: readonly EditedFile[], { options }: OfferContext): Label {
+function withMockCaveat(label: Label, files: readonly EditedFile[], { options }: SuggestionContext): Label {
   const sources = options.context.project?.sources;
   if (!sources) return label;
   const caveat = firstFound(
@@ -68,7 +69,7 @@ function withMocks(label: Label, files: readonly EditedFile[], { options }: Offe
 }
 
 /** Formats the edited code. If the original lines did not conform to `mix format`, only the new lines are formatted. */
-function laidOut(before: string, edits: readonly TextEdit[], draft: Draft, { layout, width }: OfferContext): Draft {
+function formatDraft(before: string, edits: readonly TextEdit[], draft: LayoutDraft, { layout, width }: SuggestionContext): LayoutDraft {
   const whole = layout.layOut(draft, width);
   const old = { text: before, changed: edits.map(({ range }) => range), marks: [] };
   if (whole.text === draft.text || layout.layOut(old, width).text === before) return whole;
@@ -78,24 +79,24 @@ function laidOut(before: string, edits: readonly TextEdit[], draft: Draft, { lay
 }
 
 /** Whether `Logger.warning`, added in Elixir 1.11, is available. */
-function hasLoggerWarning(text: string, { options }: OfferContext): boolean {
+function hasLoggerWarning(text: string, { options }: SuggestionContext): boolean {
   const [major, minor] = lowestVersion(options.context.project?.elixir?.requirement ?? '') ?? [1, 11];
   return major > 1 || minor >= 11 || text.includes('Logger.warning');
 }
 
 /** Falls back to `Logger.error` rather than `Logger.warn`, which is deprecated in newer versions that the project may also support. */
-const loggingErrors = (edit: TextEdit): TextEdit => ({ ...edit, newText: edit.newText.replaceAll('Logger.warning(', 'Logger.error(') });
+const withLoggerError = (edit: TextEdit): TextEdit => ({ ...edit, newText: edit.newText.replaceAll('Logger.warning(', 'Logger.error(') });
 
 /** Applies the edits using the file's line endings, and converts tab stop markers to ranges. */
-function draftOf(before: string, edits: readonly TextEdit[]): Draft {
+function draftOf(before: string, edits: readonly TextEdit[]): LayoutDraft {
   const [changed, marks]: [Range[], Range[]] = [[], []];
   let [text, at, opened] = ['', 0, 0];
   for (const { range, newText } of [...edits].sort((a, b) => a.range.start - b.range.start || a.range.end - b.range.end)) {
     text += before.slice(at, range.start);
     const start = text.length;
     for (const part of newText.replace(/\r?\n|\uFDD2/g, lineEnding(before)).split(/([\uFDD0\uFDD1])/)) {
-      if (part === stopStart) opened = text.length;
-      else if (part === stopEnd) marks.push({ start: opened, end: text.length });
+      if (part === tabStopStart) opened = text.length;
+      else if (part === tabStopEnd) marks.push({ start: opened, end: text.length });
       else text += part;
     }
     changed.push({ start, end: text.length });
@@ -104,7 +105,7 @@ function draftOf(before: string, edits: readonly TextEdit[]): Draft {
   return { text: text + before.slice(at), changed, marks };
 }
 
-function lineEdits(before: string, { text, marks }: Draft): readonly OfferedEdit[] {
+function lineEdits(before: string, { text, marks }: LayoutDraft): readonly PreparedEdit[] {
   const hunks: { readonly old: Range; readonly now: Range }[] = [];
   let [old, now] = [0, 0];
   for (const { value, added, removed } of diffLines(before, text)) {

@@ -27,7 +27,7 @@ const instructions = ['disable-for-next-line', 'disable-for-this-line', 'disable
 
 /** Returns the file's directives in source order. */
 export function parseDirectives(file: Pick<FileFacts, 'text' | 'comments'>): readonly Directive[] {
-  const directives = file.comments.filter((comment) => directive.test(comment.text)).map(withoutTrailingBlanks);
+  const directives = file.comments.filter((comment) => directivePattern.test(comment.text)).map(withoutTrailingBlanks);
   if (directives.length === 0) return [];
   const starts = lineStarts(file.text);
   const isCode = codeLines(file, starts);
@@ -35,7 +35,7 @@ export function parseDirectives(file: Pick<FileFacts, 'text' | 'comments'>): rea
 }
 
 /** Matches a directive in a `#` comment, or in a `%%` comment as used in `vm.args`. */
-const directive = /^((?:#+|%%+)\s*netsplit:)([a-z]\S*)(.*)/s;
+const directivePattern = /^((?:#+|%%+)\s*netsplit:)([a-z]\S*)(.*)/s;
 
 function withoutTrailingBlanks({ text, range }: Comment): Comment {
   const trimmed = text.trimEnd();
@@ -43,24 +43,24 @@ function withoutTrailingBlanks({ text, range }: Comment): Comment {
 }
 
 function parseDirective(comment: Comment, starts: readonly number[], isCode: (line: number) => boolean): Directive {
-  const [, prefix = '', instruction = '', rest = ''] = directive.exec(comment.text) ?? [];
+  const [, prefix = '', instruction = '', rest = ''] = directivePattern.exec(comment.text) ?? [];
   const at = comment.range.start + prefix.length;
   const lines = linesOf(instruction, lineAt(starts, comment.range.start), starts.length - 1, isCode);
-  if (!lines) return unreadable(comment, unknownInstruction(instruction, at));
+  if (!lines) return malformedDirective(comment, unknownInstruction(instruction, at));
 
   const separator = /(?:^|\s)--(?:\s|$)/.exec(rest);
   const reason = separator ? rest.slice(separator.index + separator[0].length).trim() : '';
   const rules = namedRules(separator ? rest.slice(0, separator.index) : rest, at + instruction.length);
   const wrong = rules.find((rule) => !/^[a-z0-9-]+$/.test(rule.id));
   if (rules.length === 0) {
-    return unreadable(comment, {
+    return malformedDirective(comment, {
       message: `This suppression names no rule and has no effect. Name the rule to turn off: \`${instruction} RULE -- reason\`.`,
       range: comment.range,
     });
   }
   if (wrong) {
     const message = `\`${wrong.id}\` is not a rule id. Separate rules with commas, and put the reason after \`--\`.`;
-    return unreadable(comment, { message, range: wrong.range });
+    return malformedDirective(comment, { message, range: wrong.range });
   }
   return {
     range: comment.range,
@@ -73,7 +73,7 @@ function parseDirective(comment: Comment, starts: readonly number[], isCode: (li
   };
 }
 
-function unreadable(comment: Comment, error: SuppressionError): Directive {
+function malformedDirective(comment: Comment, error: SuppressionError): Directive {
   return { range: comment.range, rules: [], error, covers: () => false };
 }
 

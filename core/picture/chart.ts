@@ -2,10 +2,10 @@
  * Renders a scene as an SVG timeline with one lane per node. Horizontal positions are percentages, so the chart fits any width without a
  * script and without scaling its text. It uses no inline styles, which the editor's content security policy forbids.
  */
-import { escaped, group, round, text, widthOf } from '../text/svg';
+import { escapeXml, group, round, text, widthOf } from '../text/svg';
 import { seconds } from '../text/words';
-import { type Scale, scaleOf, spread } from './scale';
-import { bar, markKinds, pinned, spanKinds } from './shapes';
+import { type Scale, scaleOf, spreadApart } from './scale';
+import { markKinds, positionedAt, spanBar, spanKinds } from './shapes';
 import type { Cut, Lane, Mark, Row, Scene, Span, Step } from './types';
 
 export interface NumberedStep extends Step {
@@ -29,7 +29,7 @@ interface PlacedLane extends Lane {
 const stateHeight = 26;
 const rowHeight = 18;
 const summaryHeight = 24;
-const longestTitle = 24;
+const maxTitleLength = 24;
 
 /** The plot widths, in pixels, for which picture.css has a container query. The first is the minimum width. */
 const plotWidths = [300, 400, 500, 620, 760, 900] as const;
@@ -47,14 +47,17 @@ export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: str
   const summaries = scene.summaries.map((row, index) => ({ ...row, y: lanesBottom + 34 + index * summaryHeight }));
   const bottom = (summaries.at(-1)?.y ?? lanesBottom - 14) + 14;
   const rows = [...lanes.flatMap((lane) => lane.rows), ...summaries];
-  const gutter = Math.max(64, ...rows.map((row) => widthOf(shortened(row.title)) + 12));
+  const gutter = Math.max(64, ...rows.map((row) => widthOf(truncateTitle(row.title)) + 12));
 
   const titles = [
     ...(steps.length > 0 ? [text(6, 15, 'Steps', 'minor')] : []),
     ...(scene.cuts.length > 0 ? [text(6, networkY + 4, 'Links', 'minor')] : []),
-    ...lanes.flatMap((lane) => [card(lane), text(6, lane.y + 4, lane.node.length > 2 ? lane.node : `node ${lane.node}`, 'label')]),
+    ...lanes.flatMap((lane) => [
+      laneBackground(lane),
+      text(6, lane.y + 4, lane.node.length > 2 ? lane.node : `node ${lane.node}`, 'label'),
+    ]),
     ...(summaries.length > 0 ? [text(6, lanesBottom + 17, 'cluster', 'label')] : []),
-    ...rows.map((row) => group(row.title, [text(14, row.y + 4, shortened(row.title), 'minor')])),
+    ...rows.map((row) => group(row.title, [text(14, row.y + 4, truncateTitle(row.title), 'minor')])),
   ];
   const plot = [
     axis(scale, lanesTop, bottom),
@@ -66,7 +69,7 @@ export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: str
     stepMarkers(steps, lanes, scale),
   ];
   const height = bottom + 22;
-  return `<div class="chart" tabindex="0" role="img" aria-label="${escaped(title)}"><div><svg class="titles" width="${gutter}" height="${height}">${titles.join('')}</svg><div class="plot"><svg width="100%" height="${height}">${plot.join('')}</svg></div></div></div>`;
+  return `<div class="chart" tabindex="0" role="img" aria-label="${escapeXml(title)}"><div><svg class="titles" width="${gutter}" height="${height}">${titles.join('')}</svg><div class="plot"><svg width="100%" height="${height}">${plot.join('')}</svg></div></div></div>`;
 }
 
 function placeLanes(lanes: readonly Lane[], start: number): readonly PlacedLane[] {
@@ -80,12 +83,12 @@ function placeLanes(lanes: readonly Lane[], start: number): readonly PlacedLane[
 }
 
 /** Truncates a long title. Modules, tuples and strings lose their start, because their end is what distinguishes them. */
-function shortened(title: string): string {
+function truncateTitle(title: string): string {
   const characters = [...title];
-  if (characters.length <= longestTitle) return title;
+  if (characters.length <= maxTitleLength) return title;
   return /^(?:[A-Z]\w*\.|[{"])/.test(title)
-    ? `…${characters.slice(1 - longestTitle).join('')}`
-    : `${characters.slice(0, longestTitle - 1).join('')}…`;
+    ? `…${characters.slice(1 - maxTitleLength).join('')}`
+    : `${characters.slice(0, maxTitleLength - 1).join('')}…`;
 }
 
 function percent(value: number): string {
@@ -97,7 +100,7 @@ function line(classes: string, x1: number, y1: number, x2: number, y2: number): 
 }
 
 /** The rectangle belongs to the titles' SVG, and is wide enough to extend under the plot. */
-function card({ top, bottom }: PlacedLane): string {
+function laneBackground({ top, bottom }: PlacedLane): string {
   return `<rect class="lane" y="${top + 2}" width="2000" height="${bottom - top - 4}"/>`;
 }
 
@@ -112,7 +115,7 @@ function axis(scale: Scale, top: number, bottom: number): string {
     ...gaps.map(({ x, ms }) =>
       group(`${seconds(ms)} without a change, shortened`, [
         line('skipped', x, top, x, bottom),
-        pinned(percent(x), bottom, '<path class="halo" d="M-2 6l4 -12"/><path class="tick" d="M-5 6l4 -12m2 12l4 -12"/>'),
+        positionedAt(percent(x), bottom, '<path class="halo" d="M-2 6l4 -12"/><path class="tick" d="M-5 6l4 -12m2 12l4 -12"/>'),
       ]),
     ),
   ].join('');
@@ -151,7 +154,7 @@ function spansView(spans: readonly Span[], y: number, scale: Scale): string {
 }
 
 /** Sentinel for an urgent span that is too narrow for any label. The span is widened to fit its glyph. */
-const chip = Symbol();
+const glyphChip = Symbol();
 
 function spanView(span: Span, y: number, scale: Scale): string {
   const from = scale.percent(span.from);
@@ -163,21 +166,21 @@ function spanView(span: Span, y: number, scale: Scale): string {
   const padding = kind === 'down' ? 8 : -4;
   const texts = height < 14 ? [] : [label, short, glyph];
   const fitting = (pixels: number) => texts.find((each) => each && widthOf(each) + padding <= (width * pixels) / 100);
-  const chosen = plotWidths.map((pixels) => fitting(pixels) ?? (isUrgent(span) ? chip : undefined));
+  const chosen = plotWidths.map((pixels) => fitting(pixels) ?? (isUrgent(span) ? glyphChip : undefined));
   const labels = [...new Set(chosen)].map((each) => {
     if (each === undefined) return '';
     const [first, after] = [chosen.indexOf(each), chosen.lastIndexOf(each) + 1];
     const shown = `${first > 0 ? ` from-${plotWidths[first]}` : ''}${after < chosen.length ? ` below-${plotWidths[after]}` : ''}`;
     const written = text(middle, y + 4, typeof each === 'string' ? each : (glyph ?? ''), `on on-${kind}${shown}`, 'middle');
-    return each === chip ? pinned(middle, y, bar(kind, -10, 20, 0, ` chip${shown}`)) + written : written;
+    return each === glyphChip ? positionedAt(middle, y, spanBar(kind, -10, 20, 0, ` chip${shown}`)) + written : written;
   });
-  return group(describeSpan(span), [bar(kind, percent(from), percent(width), y), ...labels]);
+  return group(describeSpan(span), [spanBar(kind, percent(from), percent(width), y), ...labels]);
 }
 
 function markView(mark: Mark, y: number, scale: Scale): string {
   const x = scale.percent(mark.at);
   const label = mark.label === undefined ? '' : text(x > 85 ? -11 : 11, 4, mark.label, 'beside', x > 85 ? 'end' : 'start');
-  return group(describeMark(mark), [pinned(percent(x), y, markKinds[mark.kind].shape + label)]);
+  return group(describeMark(mark), [positionedAt(percent(x), y, markKinds[mark.kind].shape + label)]);
 }
 
 function stepLines(steps: readonly NumberedStep[], lanes: readonly PlacedLane[], bottom: number, scale: Scale): string {
@@ -189,7 +192,7 @@ function stepLines(steps: readonly NumberedStep[], lanes: readonly PlacedLane[],
 /** Draws the step numbers above the lanes, spaced out, each with a line to its time and a dot on its node. */
 function stepMarkers(steps: readonly NumberedStep[], lanes: readonly PlacedLane[], scale: Scale): string {
   const sorted = [...steps].sort((a, b) => a.at - b.at);
-  const positions = spread(
+  const positions = spreadApart(
     sorted.map(({ at }) => scale.percent(at)),
     6,
   );
@@ -201,7 +204,7 @@ function stepMarkers(steps: readonly NumberedStep[], lanes: readonly PlacedLane[
       return group(`${step.number}. ${step.text}`, [
         line('pointer', x, 20, at, 34),
         lane && !isMarked ? `<circle class="site" cx="${percent(at)}" cy="${lane.y}" r="3.5"/>` : '',
-        pinned(
+        positionedAt(
           percent(x),
           11,
           `<rect class="marker${step.isLast ? ' last' : ''}" x="-10" y="-10" width="20" height="20" rx="${step.isLast ? 3 : 10}"/>`,

@@ -1,7 +1,7 @@
 /** A chart with its legend and its text alternative. */
-import { escaped, text } from '../text/svg';
+import { escapeXml, text } from '../text/svg';
 import { chartOf, describeMark, describeSpan, type NumberedStep } from './chart';
-import { bar, markKinds, pinned, spanKinds } from './shapes';
+import { markKinds, positionedAt, spanBar, spanKinds } from './shapes';
 import type { Mark, Scene, SpanKind } from './types';
 
 export function figureOf(scene: Scene, steps: readonly NumberedStep[], title: string): string {
@@ -9,7 +9,7 @@ export function figureOf(scene: Scene, steps: readonly NumberedStep[], title: st
   const more = namesNotDrawn === 1 ? '1 more name was watched and is' : `${namesNotDrawn} more names were watched and are`;
   return `<figure>${chartOf(scene, steps, `${title}. The same follows as text.`)}<figcaption>${legendOf(scene)}${
     namesNotDrawn > 0 ? `<p>${more} not drawn.</p>` : ''
-  }<details><summary>Timeline as text</summary>${textOf(scene)}</details></figcaption></figure>`;
+  }<details><summary>Timeline as text</summary>${timelineAsText(scene)}</details></figcaption></figure>`;
 }
 
 /** Renders a legend of the span and mark kinds that occur in the scene. */
@@ -26,15 +26,15 @@ function legendOf({ cuts, lanes, summaries }: Scene): string {
     const { meaning, glyph } = spanKinds[kind];
     if (kind === 'shares' && shown.has('many')) return '';
     if (kind === 'silent' || kind === 'closed') return entry(kind, `<path class="wall ${kind}" d="M0 10h22"/>`, meaning);
-    return entry(kind, bar(kind, 1, 20, 10) + (glyph ? text(11, 14, glyph, `on on-${kind}`, 'middle') : ''), meaning);
+    return entry(kind, spanBar(kind, 1, 20, 10) + (glyph ? text(11, 14, glyph, `on on-${kind}`, 'middle') : ''), meaning);
   });
   const marks = (Object.keys(markKinds) as Mark['kind'][]).map((kind) =>
-    entry(kind, pinned(11, 10, markKinds[kind].shape), markKinds[kind].meaning),
+    entry(kind, positionedAt(11, 10, markKinds[kind].shape), markKinds[kind].meaning),
   );
   return `<ul class="legend" aria-label="Legend">${[...spans, ...marks].join('')}</ul>`;
 }
 
-function textOf({ cuts, lanes, summaries }: Scene): string {
+function timelineAsText({ cuts, lanes, summaries }: Scene): string {
   const entries: readonly (readonly [string, readonly string[]])[] = [
     ['Links', cuts.map(describeSpan)],
     ...lanes.flatMap(({ node, states, marks, rows }) => [
@@ -44,7 +44,7 @@ function textOf({ cuts, lanes, summaries }: Scene): string {
     ...summaries.map(({ title, spans }) => [`Cluster, ${title}`, spans.map(describeSpan)] as const),
   ];
   const items = entries.map(([title, lines]) =>
-    lines.length > 0 ? `<dt>${escaped(title)}</dt><dd>${escaped(lines.join('; '))}</dd>` : '',
+    lines.length > 0 ? `<dt>${escapeXml(title)}</dt><dd>${escapeXml(lines.join('; '))}</dd>` : '',
   );
   return `<dl>${items.join('')}</dl>`;
 }

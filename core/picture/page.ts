@@ -1,42 +1,42 @@
 /** Renders a drill's results as HTML, for both the editor page and the standalone file. All text from the drill is escaped. */
-import { escaped } from '../text/svg';
-import { counted, seconds } from '../text/words';
+import { escapeXml } from '../text/svg';
+import { countWithNoun, seconds } from '../text/words';
 import type { NumberedStep } from './chart';
 import { figureOf } from './figure';
-import { heading, prose, sign } from './look';
+import { pageHeading, proseToHtml, statusIcon } from './look';
 import style from './picture.css';
 import type { Failure, Picture, Place, PossibleCause, Scenario, Status, Step } from './types';
 
 export const pictureStyle: string = style;
 
 /** The HTML renderers that differ between the editor page and the standalone file. */
-export interface Host {
+export interface PageHost {
   place(place: Place): string;
   rule(id: string): string;
   fix?(cause: PossibleCause): string;
 }
 
-const statuses: Readonly<Record<Status, { readonly sign: string; readonly word: string }>> = {
-  failed: { sign: sign('bad'), word: 'failed' },
-  passed: { sign: sign('good'), word: 'passed' },
-  survived: { sign: sign('caution', '?'), word: 'survived, unchecked' },
-  inconclusive: { sign: sign('caution'), word: 'inconclusive' },
-  'not-run': { sign: sign('neutral'), word: 'not run' },
+const statusLabels: Readonly<Record<Status, { readonly sign: string; readonly word: string }>> = {
+  failed: { sign: statusIcon('bad'), word: 'failed' },
+  passed: { sign: statusIcon('good'), word: 'passed' },
+  survived: { sign: statusIcon('caution', '?'), word: 'survived, unchecked' },
+  inconclusive: { sign: statusIcon('caution'), word: 'inconclusive' },
+  'not-run': { sign: statusIcon('neutral'), word: 'not run' },
 };
 
 /** The number of failure timelines shown expanded. Later ones start collapsed. */
-const openScenes = 3;
-const openDetails = 3;
+const maxExpandedScenes = 3;
+const maxExpandedDetails = 3;
 
-export function signOf(status: Status): string {
-  return statuses[status].sign;
+export function iconForStatus(status: Status): string {
+  return statusLabels[status].sign;
 }
 
 export function verdictOf({ status, failures, scenarios, isExplored }: Picture): string {
   const having = (wanted: Status): string =>
-    `${scenarios.filter((each) => each.status === wanted).length} of ${counted(scenarios.length, 'scenario')}`;
+    `${scenarios.filter((each) => each.status === wanted).length} of ${countWithNoun(scenarios.length, 'scenario')}`;
   return {
-    failed: `${findingsIn(failures)} in ${having('failed')}`,
+    failed: `${describeFindingCounts(failures)} in ${having('failed')}`,
     passed: `${having('passed')} passed`,
     survived: `Not a pass: the nodes survived, but ${isExplored ? 'exploring wrote nothing that they could lose' : 'no name, group or state of your own was checked'}`,
     inconclusive: 'Inconclusive: the drill could not tell',
@@ -47,58 +47,60 @@ export function verdictOf({ status, failures, scenarios, isExplored }: Picture):
 /**
  * Returns text such as "2 errors and 1 warning". Like the report, counts each rule and line once across scenarios, at its highest severity.
  */
-function findingsIn(failures: readonly Failure[]): string {
+function describeFindingCounts(failures: readonly Failure[]): string {
   const distinct = (some: readonly Failure[]) => new Set(some.map(({ rule, place }) => `${rule} ${place.path}:${place.line}`)).size;
   const errors = distinct(failures.filter(({ severity }) => severity !== 'warning'));
   const warnings = distinct(failures) - errors;
-  return [...(errors > 0 ? [counted(errors, 'error')] : []), ...(warnings > 0 ? [counted(warnings, 'warning')] : [])].join(' and ');
+  return [...(errors > 0 ? [countWithNoun(errors, 'error')] : []), ...(warnings > 0 ? [countWithNoun(warnings, 'warning')] : [])].join(
+    ' and ',
+  );
 }
 
 export const errorsFirst = ({ failures }: Picture): readonly Failure[] =>
   [...failures].sort((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'));
 
 /** Renders the page header. The title is the first failure's headline, or else the drill's name. */
-export function headerOf(picture: Picture, host: Host): string {
+export function headerOf(picture: Picture, host: PageHost): string {
   const { name, status, nodes, place, stopped } = picture;
   const headline = errorsFirst(picture)[0]?.headline;
-  const facts = [headline ? `Drill “${escaped(name)}”` : 'Drill', counted(nodes, 'node'), ...(place ? [host.place(place)] : [])];
+  const facts = [headline ? `Drill “${escapeXml(name)}”` : 'Drill', countWithNoun(nodes, 'node'), ...(place ? [host.place(place)] : [])];
   const isOpen = status === 'survived' || status === 'inconclusive';
   return [
-    heading('Prove', facts, escaped(headline ?? name), signOf(status)),
+    pageHeading('Prove', facts, escapeXml(headline ?? name), iconForStatus(status)),
     `<p class="verdict${isOpen ? ' callout caution' : ''}"><strong>${verdictOf(picture)}</strong></p>`,
-    stopped === undefined ? '' : `<p class="callout caution">${prose(stopped)}</p>`,
+    stopped === undefined ? '' : `<p class="callout caution">${proseToHtml(stopped)}</p>`,
   ].join('');
 }
 
-export function bodyOf(picture: Picture, host: Host): string {
+export function bodyOf(picture: Picture, host: PageHost): string {
   const { scenarios, coverage, status } = picture;
-  const featured = status === 'passed' ? featuredOf(scenarios) : undefined;
+  const featured = status === 'passed' ? featuredScenario(scenarios) : undefined;
   const scene = picture.scenes[featured?.scene ?? -1];
   const watched = coverage.length > 0 ? `<section><h2>What was and was not watched</h2>${bullets(coverage)}</section>` : '';
   const parts = [
     featured && scene
-      ? `<section><h2>The nodes during ${escaped(featured.name)}</h2>${figureOf(scene, [], `The nodes during ${featured.name}`)}</section>`
+      ? `<section><h2>The nodes during ${escapeXml(featured.name)}</h2>${figureOf(scene, [], `The nodes during ${featured.name}`)}</section>`
       : '',
-    ...byScene(errorsFirst(picture)).map((shown, index) => failuresView(picture, shown, index, host)),
+    ...groupByScene(errorsFirst(picture)).map((shown, index) => failuresView(picture, shown, index, host)),
     `<section><h2>Scenarios</h2>${scenarios.map((scenario) => scenarioView(picture, scenario, scenario === featured)).join('')}</section>`,
   ];
   return (status === 'survived' ? [watched, ...parts] : [...parts, watched]).join('\n');
 }
 
 /** Picks the scenario whose timeline is shown at the top when the drill passed. */
-function featuredOf(scenarios: readonly Scenario[]): Scenario | undefined {
+function featuredScenario(scenarios: readonly Scenario[]): Scenario | undefined {
   const drawn = scenarios.filter(({ scene }) => scene !== undefined);
   return ['deploy', 'cut', 'kill'].flatMap((wanted) => drawn.filter(({ name }) => name === wanted))[0] ?? drawn.at(-1);
 }
 
 /** Groups failures from the same run, which share one timeline. */
-function byScene(failures: readonly Failure[]): readonly (readonly Failure[])[] {
+function groupByScene(failures: readonly Failure[]): readonly (readonly Failure[])[] {
   const groups = new Map<number | Failure, readonly Failure[]>();
   for (const failure of failures) groups.set(failure.scene ?? failure, [...(groups.get(failure.scene ?? failure) ?? []), failure]);
   return [...groups.values()];
 }
 
-function failuresView({ scenes }: Picture, failures: readonly Failure[], index: number, host: Host): string {
+function failuresView({ scenes }: Picture, failures: readonly Failure[], index: number, host: PageHost): string {
   const scene = scenes[failures[0]?.scene ?? -1];
   const before = scenes[failures.find(({ sceneBefore }) => sceneBefore !== undefined)?.sceneBefore ?? -1];
   const scenario = failures[0]?.scenario;
@@ -110,8 +112,8 @@ function failuresView({ scenes }: Picture, failures: readonly Failure[], index: 
   const story = [
     stepList(own, host),
     before
-      ? fold(
-          `Earlier on this cluster: ${counted(earlier.length, 'step')}`,
+      ? collapsibleSection(
+          `Earlier on this cluster: ${countWithNoun(earlier.length, 'step')}`,
           figureOf(before, earlier, `The nodes before ${scenario}`) + stepList(earlier, host),
         )
       : '',
@@ -119,24 +121,29 @@ function failuresView({ scenes }: Picture, failures: readonly Failure[], index: 
   const headlines = failures.map((failure) => headlineOf(failure, host)).join('');
   // The first timeline comes before its headlines, because the page title already introduces it.
   if (index === 0) return `<section class="failure first">${figure}${headlines}${story}</section>`;
-  return `<section class="failure">${headlines}${index < openScenes ? figure + story : fold('Timeline and steps', figure + story)}</section>`;
+  return `<section class="failure">${headlines}${index < maxExpandedScenes ? figure + story : collapsibleSection('Timeline and steps', figure + story)}</section>`;
 }
 
 function headlineOf(
   { message, place, source, rule, severity, scenario, runs, details: all, possibleCauses = [] }: Failure,
-  host: Host,
+  host: PageHost,
 ): string {
-  const facts = [host.place(place), `scenario ${escaped(scenario)}`, `${runs.failed} of ${counted(runs.of, 'run')}`, host.rule(rule)];
+  const facts = [
+    host.place(place),
+    `scenario ${escapeXml(scenario)}`,
+    `${runs.failed} of ${countWithNoun(runs.of, 'run')}`,
+    host.rule(rule),
+  ];
   const list = (lines: readonly string[]) =>
-    lines.length > 0 ? `<ul class="details">${lines.map((line) => `<li>${prose(line)}</li>`).join('')}</ul>` : '';
+    lines.length > 0 ? `<ul class="details">${lines.map((line) => `<li>${proseToHtml(line)}</li>`).join('')}</ul>` : '';
   // A deploy failure's last three details are the location in each version and the advice. Never collapse them.
   const [details, last] = scenario === 'deploy' ? [all.slice(0, -3), all.slice(-3)] : [all, []];
-  const shown = details.length > openDetails + 1 ? openDetails : details.length;
+  const shown = details.length > maxExpandedDetails + 1 ? maxExpandedDetails : details.length;
   return [
-    `<div class="headline callout ${severity === 'warning' ? 'caution' : 'bad'}"><h2>${prose(message)}</h2>`,
+    `<div class="headline callout ${severity === 'warning' ? 'caution' : 'bad'}"><h2>${proseToHtml(message)}</h2>`,
     ...possibleCauses.map(
       (cause) =>
-        `<p><strong>Possible cause:</strong> ${host.place(cause.place)} · ${host.rule(cause.rule)}<br>${prose(cause.message)}</p>${sourceView(cause.place, cause.source)}${(cause.hasEdit && host.fix?.(cause)) || ''}`,
+        `<p><strong>Possible cause:</strong> ${host.place(cause.place)} · ${host.rule(cause.rule)}<br>${proseToHtml(cause.message)}</p>${sourceView(cause.place, cause.source)}${(cause.hasEdit && host.fix?.(cause)) || ''}`,
     ),
     `<p>${possibleCauses.length > 0 ? 'Seen at ' : ''}${facts.join(' · ')}</p>`,
     sourceView(place, source),
@@ -148,7 +155,7 @@ function headlineOf(
 }
 
 function sourceView({ line }: Place, source: string | undefined): string {
-  return source === undefined ? '' : `<p class="listing source"><span>${Number(line)}</span><samp>${escaped(source)}</samp></p>`;
+  return source === undefined ? '' : `<p class="listing source"><span>${Number(line)}</span><samp>${escapeXml(source)}</samp></p>`;
 }
 
 /** Merges the failures' steps chronologically, without duplicates. */
@@ -159,10 +166,10 @@ function stepsOf(failures: readonly Failure[]): readonly Omit<NumberedStep, 'num
   return [...unique.values()].sort((a, b) => a.at - b.at).map((step) => ({ ...step, isLast: last.has(keyOf(step)) }));
 }
 
-function stepList(steps: readonly NumberedStep[], host: Host): string {
+function stepList(steps: readonly NumberedStep[], host: PageHost): string {
   const items = steps.map(
     ({ number, isLast, at, text, node, place }) =>
-      `<li><span class="number${isLast ? ' last' : ''}">${number}</span> <span class="time">${seconds(at)}</span> <span>${node === undefined ? '' : `on ${escaped(node)}, `}${prose(text)}${place ? ` ${host.place(place)}` : ''}</span></li>`,
+      `<li><span class="number${isLast ? ' last' : ''}">${number}</span> <span class="time">${seconds(at)}</span> <span>${node === undefined ? '' : `on ${escapeXml(node)}, `}${proseToHtml(text)}${place ? ` ${host.place(place)}` : ''}</span></li>`,
   );
   return items.length > 0 ? `<ol class="story" aria-label="Steps">${items.join('')}</ol>` : '';
 }
@@ -174,15 +181,17 @@ function scenarioView(
 ): string {
   const scene = scenes[index ?? -1];
   const times = runs.of < 2 ? '' : status === 'failed' ? ` in ${runs.failed} of ${runs.of} runs` : ` in ${runs.of} runs`;
-  const outcome = `${statuses[status].word}${times}${status === 'not-run' ? '' : ` · ${seconds(durationMs)}`}`;
-  const summary = `${signOf(status)}<strong>${escaped(name)}</strong> <span class="outcome">${outcome}${notes.map((note) => `<br>${prose(note)}`).join('')}</span>`;
-  return scene && !isDrawnAbove ? fold(summary, figureOf(scene, [], `The nodes during ${name}`)) : `<div class="unfolded">${summary}</div>`;
+  const outcome = `${statusLabels[status].word}${times}${status === 'not-run' ? '' : ` · ${seconds(durationMs)}`}`;
+  const summary = `${iconForStatus(status)}<strong>${escapeXml(name)}</strong> <span class="outcome">${outcome}${notes.map((note) => `<br>${proseToHtml(note)}`).join('')}</span>`;
+  return scene && !isDrawnAbove
+    ? collapsibleSection(summary, figureOf(scene, [], `The nodes during ${name}`))
+    : `<div class="unfolded">${summary}</div>`;
 }
 
-function fold(summary: string, content: string): string {
+function collapsibleSection(summary: string, content: string): string {
   return `<details class="fold"><summary>${summary}</summary>${content}</details>`;
 }
 
 function bullets(items: readonly string[]): string {
-  return `<ul>${items.map((item) => `<li>${prose(item)}</li>`).join('')}</ul>`;
+  return `<ul>${items.map((item) => `<li>${proseToHtml(item)}</li>`).join('')}</ul>`;
 }

@@ -1,16 +1,16 @@
 /** The time axis of a scene. It is linear, except that long waits in which nothing changes are shortened. */
-import type { Scene, Stretch } from './types';
+import type { Scene, TimeRange } from './types';
 
 export interface Scale {
   /** Maps a time to a horizontal position from 0 to 100. */
   percent(at: number): number;
   readonly ticks: readonly number[];
-  readonly skipped: readonly Stretch[];
+  readonly skipped: readonly TimeRange[];
 }
 
 /** Idle periods longer than this are compressed: `idleMarginMs` at each end stays to scale, and the middle shrinks to the same width. */
-const longWait = 6000;
-const margin = 1500;
+const idleThresholdMs = 6000;
+const idleMarginMs = 1500;
 
 export function scaleOf(scene: Scene, steps: readonly number[]): Scale {
   const { from, to, cuts, lanes, summaries } = scene;
@@ -23,10 +23,10 @@ export function scaleOf(scene: Scene, steps: readonly number[]): Scale {
   const moments = [from, to, ...steps, ...marks, ...spans.flatMap((span) => [span.from, span.to])].sort((a, b) => a - b);
   const skipped = moments.flatMap((at, index) => {
     const next = moments[index + 1] ?? at;
-    return next - at > longWait ? [{ from: at + margin, to: next - margin }] : [];
+    return next - at > idleThresholdMs ? [{ from: at + idleMarginMs, to: next - idleMarginMs }] : [];
   });
   const drawn = (at: number): number =>
-    skipped.reduce((sum, gap) => sum - Math.max(0, Math.min(at, gap.to) - gap.from) * (1 - margin / (gap.to - gap.from)), at - from);
+    skipped.reduce((sum, gap) => sum - Math.max(0, Math.min(at, gap.to) - gap.from) * (1 - idleMarginMs / (gap.to - gap.from)), at - from);
   const length = Math.max(1, drawn(to));
   const interval =
     [100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000].find((ms) => length / ms <= 10) ?? 60_000 * Math.ceil(length / 540_000);
@@ -40,7 +40,7 @@ export function scaleOf(scene: Scene, steps: readonly number[]): Scale {
 }
 
 /** Moves ascending percentages apart until they are `distance` from each other, each as little as possible. */
-export function spread(wanted: readonly number[], distance: number): readonly number[] {
+export function spreadApart(wanted: readonly number[], distance: number): readonly number[] {
   const gap = Math.min(distance, 100 / wanted.length);
   const runs: { count: number; start: number }[] = [];
   const fitted = (count: number, start: number) => ({ count, start: Math.max(0, Math.min(start, 100 - (count - 1) * gap)) });

@@ -41,12 +41,12 @@ export const markKinds: Readonly<Record<Mark['kind'], { readonly meaning: string
 };
 
 /** Renders a span's rectangle, vertically centred on `y`. */
-export function bar(kind: SpanKind, x: number | string, width: number | string, y: number, moreClasses = ''): string {
+export function spanBar(kind: SpanKind, x: number | string, width: number | string, y: number, moreClasses = ''): string {
   const { height } = spanKinds[kind];
   return `<rect class="${kind}${moreClasses}" x="${x}" y="${y - height / 2}" width="${width}" height="${height}" rx="2"/>`;
 }
 
 /** Wraps shapes in a nested `<svg>`, so that pixel-sized content can be placed at a percentage position. */
-export function pinned(x: number | string, y: number, content: string): string {
+export function positionedAt(x: number | string, y: number, content: string): string {
   return `<svg x="${x}" y="${y}">${content}</svg>`;
 }

@@ -37,12 +37,12 @@ export type SpanKind =
   | 'lost'
   | 'duplicated';
 
-export interface Stretch {
+export interface TimeRange {
   readonly from: number;
   readonly to: number;
 }
 
-export interface Span extends Stretch {
+export interface Span extends TimeRange {
   readonly kind: SpanKind;
   /** The text drawn on the span. `short` replaces it if it does not fit. */
   readonly label?: string;
@@ -78,7 +78,7 @@ export interface Lane {
 }
 
 /** The timeline of one cluster over a period of time. */
-export interface Scene extends Stretch {
+export interface Scene extends TimeRange {
   readonly cuts: readonly Cut[];
   readonly lanes: readonly Lane[];
   /** Cluster-wide rows: the number of holders of a name (or of a module's names), and whether the nodes agreed. */
@@ -94,7 +94,7 @@ export interface Step {
   readonly place?: Place;
 }
 
-export interface Runs {
+export interface RunCounts {
   readonly failed: number;
   readonly of: number;
 }
@@ -120,7 +120,7 @@ export interface Failure {
   /** The source line at `place`, if it could be read. */
   readonly source?: string;
   readonly scenario: string;
-  readonly runs: Runs;
+  readonly runs: RunCounts;
   readonly steps: readonly Step[];
   readonly details: readonly string[];
   readonly possibleCauses?: readonly PossibleCause[];
@@ -134,7 +134,7 @@ export interface Failure {
 export interface Scenario {
   readonly name: string;
   readonly status: Status;
-  readonly runs: Runs;
+  readonly runs: RunCounts;
   readonly notes: readonly string[];
   readonly durationMs: number;
   /** The index in `scenes` of the scenario's first run. A failed scenario is drawn with its failure instead. */

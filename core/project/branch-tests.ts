@@ -14,10 +14,10 @@ export interface Setting {
   readonly fallback: string | undefined;
 }
 
-type Subject = 'environment' | Setting;
+type TestSubject = 'environment' | Setting;
 
 export interface Comparison {
-  readonly subject: Subject;
+  readonly subject: TestSubject;
   readonly among: readonly string[];
 }
 
@@ -30,31 +30,31 @@ interface Conjunction {
 export type BranchTest = Comparison | Conjunction | undefined;
 
 /** Evaluates a test with three-valued logic. Returns undefined if the outcome is unknown. */
-export function passes(test: BranchTest, compare: (comparison: Comparison) => boolean | undefined): boolean | undefined {
+export function evaluateBranchTest(test: BranchTest, compare: (comparison: Comparison) => boolean | undefined): boolean | undefined {
   if (!test || 'subject' in test) return test && compare(test);
-  const results = test.all.map((part) => passes(part, compare));
+  const results = test.all.map((part) => evaluateBranchTest(part, compare));
   const all = results.includes(false) ? false : results.includes(undefined) ? undefined : true;
   return test.isNegated && all !== undefined ? !all : all;
 }
 
-const always: BranchTest = { all: [] };
+const alwaysTrue: BranchTest = { all: [] };
 const not = (test: BranchTest): BranchTest => test && { all: [test], isNegated: true };
-const all = (tests: readonly BranchTest[]): BranchTest => (tests.some(Boolean) ? { all: tests } : undefined);
+const allOf = (tests: readonly BranchTest[]): BranchTest => (tests.some(Boolean) ? { all: tests } : undefined);
 
 /** Returns the test that must pass for `parent` to evaluate its subexpression `child`. */
-export function testAt(file: FileFacts, parent: Expr, child: Expr): BranchTest {
+export function branchTestAt(file: FileFacts, parent: Expr, child: Expr): BranchTest {
   if (parent.kind === 'case' || parent.kind === 'cond') return child.kind === 'clause' ? testsOfBranch(parent, file).get(child) : undefined;
   if (parent.kind === 'if' && child !== parent.condition)
-    return child === parent.consequent ? testOf(file, parent.condition) : not(testOf(file, parent.condition));
+    return child === parent.consequent ? branchTestOf(file, parent.condition) : not(branchTestOf(file, parent.condition));
   if (parent.kind !== 'binary' || child !== parent.right) return undefined;
-  if (/^(?:&&|and)$/.test(parent.operator)) return testOf(file, parent.left);
-  return /^(?:\|\||or)$/.test(parent.operator) ? not(testOf(file, parent.left)) : undefined;
+  if (/^(?:&&|and)$/.test(parent.operator)) return branchTestOf(file, parent.left);
+  return /^(?:\|\||or)$/.test(parent.operator) ? not(branchTestOf(file, parent.left)) : undefined;
 }
 
 const testsOfBranch = onceFor((branch: Case | Cond, file: FileFacts) =>
   branch.kind === 'case'
     ? testsOfClauses(file, branch.clauses, [subjectOf(file, branch.subject)])
-    : inTurn(branch.clauses, ({ patterns: [condition] }) => condition && testOf(file, condition)),
+    : firstMatchTests(branch.clauses, ({ patterns: [condition] }) => condition && branchTestOf(file, condition)),
 );
 
 /** Returns the test for each clause of a function, based on the arguments of its only call, as in `children(Mix.env())`. */
@@ -65,57 +65,59 @@ export function testsOfFunction(file: FileFacts, def: FunctionDef): ReadonlyMap<
 }
 
 /** The tests for clauses whose patterns are matched against the subjects. */
-export function testsOfClauses(file: FileFacts, clauses: readonly Clause[], subjects: readonly (Subject | undefined)[]) {
-  return inTurn(subjects.some(Boolean) ? clauses : [], ({ patterns, guard }) => {
+export function testsOfClauses(file: FileFacts, clauses: readonly Clause[], subjects: readonly (TestSubject | undefined)[]) {
+  return firstMatchTests(subjects.some(Boolean) ? clauses : [], ({ patterns, guard }) => {
     const bound = new Map(patterns.flatMap((pattern, at) => (pattern.kind === 'variable' ? [[pattern.name, subjects[at]] as const] : [])));
-    const tests = patterns.map((pattern, at) => (pattern.kind === 'variable' ? always : compared(subjects[at], [evaluate(file, pattern)])));
-    return all(guard ? [...tests, testOf(file, guard, bound)] : tests);
+    const tests = patterns.map((pattern, at) =>
+      pattern.kind === 'variable' ? alwaysTrue : comparisonOf(subjects[at], [evaluate(file, pattern)]),
+    );
+    return allOf(guard ? [...tests, branchTestOf(file, guard, bound)] : tests);
   });
 }
 
 /** Limits how many preceding clauses are negated in a clause's test. */
-const maxClauses = 20;
+const maxPrecedingClauses = 20;
 
 /** Builds each clause's full test: its own test passes, and those of the preceding clauses fail. */
-function inTurn(clauses: readonly Clause[], own: (clause: Clause) => BranchTest): ReadonlyMap<Clause, BranchTest> {
+function firstMatchTests(clauses: readonly Clause[], own: (clause: Clause) => BranchTest): ReadonlyMap<Clause, BranchTest> {
   const tests = clauses.map(own);
-  return new Map(clauses.map((clause, at) => [clause, all([tests[at], ...tests.slice(0, Math.min(at, maxClauses)).map(not)])]));
+  return new Map(clauses.map((clause, at) => [clause, allOf([tests[at], ...tests.slice(0, Math.min(at, maxPrecedingClauses)).map(not)])]));
 }
 
 /** Converts a condition to a test for its truthiness. For a guard, `bound` maps the clause head's variables to their subjects. */
-export function testOf(
+export function branchTestOf(
   file: FileFacts,
   written: Expr,
-  bound?: ReadonlyMap<string, Subject | undefined>,
+  bound?: ReadonlyMap<string, TestSubject | undefined>,
   budget = { left: 100 },
 ): BranchTest {
   if (budget.left-- <= 0) return undefined;
-  const inside = (part: Expr): BranchTest => testOf(file, part, bound, budget);
+  const inside = (part: Expr): BranchTest => branchTestOf(file, part, bound, budget);
   const subject = (part: Expr) => (part.kind === 'variable' && bound?.get(part.name)) || subjectOf(file, part);
-  const e = resolved(file, written);
-  if (e.kind === 'atom') return e.value === 'nil' || e.value === 'false' ? undefined : always;
+  const e = resolveDefinition(file, written);
+  if (e.kind === 'atom') return e.value === 'nil' || e.value === 'false' ? undefined : alwaysTrue;
   if (e.kind === 'unary') return e.operator === '!' || e.operator === 'not' ? not(inside(e.operand)) : undefined;
   const setting = subject(e);
   if (setting && setting !== 'environment') return not({ subject: setting, among: ['nil', 'false'] });
   if (e.kind !== 'binary') return undefined;
   const { operator, left, right } = e;
-  if (/^(?:&&|and)$/.test(operator)) return all([inside(left), inside(right)]);
-  if (/^(?:\|\||or)$/.test(operator)) return not(all([not(inside(left)), not(inside(right))]));
+  if (/^(?:&&|and)$/.test(operator)) return allOf([inside(left), inside(right)]);
+  if (/^(?:\|\||or)$/.test(operator)) return not(allOf([not(inside(left)), not(inside(right))]));
   if (!/^(?:[=!]==?|in|not in)$/.test(operator)) return undefined;
   const list = operator.endsWith('in') ? evaluate(file, right) : undefined;
   if (list && (list.kind !== 'list' || list.open)) return undefined;
   const test = list
-    ? compared(subject(left), list.items)
-    : (compared(subject(left), [evaluate(file, right)]) ?? compared(subject(right), [evaluate(file, left)]));
+    ? comparisonOf(subject(left), list.items)
+    : (comparisonOf(subject(left), [evaluate(file, right)]) ?? comparisonOf(subject(right), [evaluate(file, left)]));
   return /^(?:!|not)/.test(operator) ? not(test) : test;
 }
 
-function compared(subject: Subject | undefined, values: readonly Value[]): BranchTest {
+function comparisonOf(subject: TestSubject | undefined, values: readonly Value[]): BranchTest {
   const among = subject ? values.flatMap((value) => textOf(value) ?? []) : [];
   return subject && among.length === values.length ? { subject, among } : undefined;
 }
 
-function resolved(file: FileFacts, e: Expr): Expr {
+function resolveDefinition(file: FileFacts, e: Expr): Expr {
   const made = definitionOf(file, e);
   const parameter = parameterBehind(file, made);
   const given = parameter && onlyCallOf(file, parameter.clause.def)?.args[parameter.index];
@@ -126,9 +128,9 @@ function resolved(file: FileFacts, e: Expr): Expr {
  * Returns what an expression reads: the environment (`Mix.env()`, `config_env()`, `MIX_ENV`), or a setting with at most one nested key
  * (`Application.get_env(:shop, Mailer)[:enabled]`).
  */
-function subjectOf(file: FileFacts, written: Expr | undefined): Subject | undefined {
+function subjectOf(file: FileFacts, written: Expr | undefined): TestSubject | undefined {
   if (!written) return undefined;
-  const e = resolved(file, written);
+  const e = resolveDefinition(file, written);
   const isLookup = e.kind === 'call' && /^(?:Keyword|Map)\.(?:get|fetch!)$/.test(calledName(e));
   const [whole = e, key, otherwise] = e.kind === 'access' ? [e.subject, e.key] : isLookup ? e.args : [];
   const value = evaluate(file, whole);

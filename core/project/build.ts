@@ -1,8 +1,8 @@
 /** Builds `ProjectFacts` from a project's Elixir sources and deployment files. */
 
-import { defineSearch, wholeText } from '../analysis/sources/file-queries';
+import { defineSearch, wholeTextQuestion } from '../analysis/sources/file-queries';
 import type { Recorder, Sources } from '../analysis/sources/source-file';
-import { supposedSources } from '../analysis/sources/supposed-sources';
+import { overlaySources } from '../analysis/sources/supposed-sources';
 import { type Code, codeOf } from '../analysis/summaries/project-code';
 import { memoOf, once, withLazy } from '../incremental/reads';
 import { packageOf } from '../libraries/functions';
@@ -10,14 +10,14 @@ import { supervisor } from '../libraries/libcluster';
 import { readLock } from '../libraries/versions';
 import type { Place } from '../text/positions';
 import { mergeConfig } from './config';
-import { childrenOf, cookiesIn, hasSignsInCode, nodeListsInCode, signsInCode, topologiesOf } from './contribution';
+import { childrenOf, clusterSignsInCode, cookiesIn, hasClusterSignsInCode, nodeListsInCode, topologiesOf } from './contribution';
 import { isForProduction, isInProduction } from './environment';
-import { isElixir, isForTrial, isManifest, isNeighbour } from './manifests';
+import { isDevOrSamplePath, isElixir, isManifest, isSiblingMixFile } from './manifests';
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
 import { readToolVersions } from './platforms/release';
 import { isNamedLike, ownWorkloads, type Workload } from './platforms/yaml';
-import { type App, type Dependency, isBefore, type ProjectFacts } from './project';
+import { type App, type Dependency, isDependencyOlderThan, type ProjectFacts } from './project';
 import { type TextFile, textFileOf } from './text-files';
 import { isStrategyReplaced } from './topologies';
 
@@ -54,26 +54,26 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
   const releaseNames = dependencies.has('distillery') ? [] : releaseNamesOf(own);
   const allWorkloads = () => texts.flatMap(({ path, facts }) => facts.workloads.map((w) => ({ ...w, path })));
   const workloads = once(() => ownWorkloads(allWorkloads(), [...appNames, ...releaseNames]));
-  const elixir = elixirOf(mixes, texts);
-  const code = codeOf(sources, (name, version) => isBefore({ dependencies }, name, version));
+  const elixir = elixirRequirementOf(mixes, texts);
+  const code = codeOf(sources, (name, version) => isDependencyOlderThan({ dependencies }, name, version));
   const roots = rootsOf(mixes).map(({ mix, directory }) => ({
     directory,
     ...(mix?.configPath !== undefined && { configPath: mix.configPath }),
   }));
   // These facts are lazy, so that queries that need only `mix.exs` parse no other file.
   const lazy = {
-    otp: () => otpOf(mixes, texts, own),
+    otp: () => minOtpVersionOf(mixes, texts, own),
     replicas: () =>
       workloads().map(({ count, kind, name, path, range }) => ({ count, kind, path, range, ...(name !== undefined && { name }) })),
-    release: () => releaseOf(mixes, sources, texts),
+    release: () => releaseSettingsOf(mixes, sources, texts),
     migrations: () => migrationsOf(texts),
-    config: () => mergeConfig(new Map(sources.where(scripts, '.exs').map((source) => [source.path, source])), roots),
+    config: () => mergeConfig(new Map(sources.where(scriptSearch, '.exs').map((source) => [source.path, source])), roots),
     topologies: (): ProjectFacts['topologies'] =>
       topologiesOf(code).map((each) => (isStrategyReplaced(facts.config, each) ? { ...each, environment: 'dev' } : each)),
     clusterSize: () => clusterSizeOf(code, workloads(), appNames),
-    signs: (): ProjectFacts['signs'] => signsOf(signsInCode(code), dependencies, facts.release, facts.replicas),
-    hasSigns: (): boolean => signsOf([], dependencies, facts.release, []).length > 0 || hasSignsInCode(code),
-    package: (): Place | undefined => libraryIn(mixes, facts),
+    signs: (): ProjectFacts['signs'] => clusterSignsOf(clusterSignsInCode(code), dependencies, facts.release, facts.replicas),
+    hasSigns: (): boolean => clusterSignsOf([], dependencies, facts.release, []).length > 0 || hasClusterSignsInCode(code),
+    package: (): Place | undefined => findLibraryDeclaration(mixes, facts),
     children: () => childrenOf(code),
   };
   const facts: Omit<ProjectFacts, 'read'> = withLazy(lazy, {
@@ -85,24 +85,24 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     releaseNames,
     releases: releaseNames.map((name) => own?.releaseOptions.find((each) => each.name === name) ?? { name }),
     deploymentFiles,
-    neighbours: [...input.texts].flatMap(([path, text]) => (isNeighbour(path) ? text : [])),
+    neighbours: [...input.texts].flatMap(([path, text]) => (isSiblingMixFile(path) ? text : [])),
     textOf(path: string) {
       const source = input.texts.has(path) ? undefined : sources.at(path);
-      source?.note?.(wholeText);
+      source?.note?.(wholeTextQuestion);
       return source?.text ?? input.texts.get(path);
     },
     sources,
     supposing(changes: ReadonlyMap<string, string>) {
       const elixir = new Map([...changes].filter(([path]) => isElixir(path)));
       const texts = new Map([...input.texts].map(([path, text]) => [path, changes.get(path) ?? text]));
-      return buildProject({ ...input, texts, sources: supposedSources(sources, elixir) });
+      return buildProject({ ...input, texts, sources: overlaySources(sources, elixir) });
     },
     code,
   });
   return facts;
 }
 
-const scripts = defineSearch(
+const scriptSearch = defineSearch(
   'scripts',
   (ending: string) =>
     ({ path }) =>
@@ -126,7 +126,7 @@ function mixFiles(sources: Sources): readonly MixFile[] {
   const found: MixFile[] = own ? [{ directory: '', path: 'mix.exs', mix: own }] : [];
   if (own?.appsPath === undefined) return found;
   const prefix = `${own.appsPath.replace(/^\.\/|\/$/g, '')}/`;
-  for (const { path } of sources.where(scripts, '/mix.exs')) {
+  for (const { path } of sources.where(scriptSearch, '/mix.exs')) {
     const inside = path.startsWith(prefix) ? path.slice(prefix.length) : '';
     const mix = inside.split('/').length === 2 ? read(path) : undefined;
     if (mix) found.push({ directory: path.slice(0, -'/mix.exs'.length), path, mix });
@@ -141,7 +141,7 @@ function rootsOf(mixes: readonly MixFile[]): readonly { readonly directory: stri
 let lastLock: { readonly text: string; readonly versions: ReturnType<typeof readLock> } | undefined;
 
 /** Parses `mix.lock` and caches the last result, since the project is rebuilt after every edit and the lock rarely changes. */
-function lockedIn(text: string): ReturnType<typeof readLock> {
+function cachedLockVersions(text: string): ReturnType<typeof readLock> {
   if (lastLock?.text !== text) lastLock = { text, versions: readLock(text) };
   return lastLock.versions;
 }
@@ -150,7 +150,7 @@ function dependenciesOf(mixes: readonly MixFile[], texts: readonly TextFile[]): 
   const locked = new Map<string, string | undefined>();
   const locks = new Set(['mix.lock', ...mixes.map(({ directory }) => (directory === '' ? 'mix.lock' : `${directory}/mix.lock`))]);
   const inOrder = texts.filter((t) => t.kind === 'lock' && locks.has(t.path)).sort((a, b) => a.path.length - b.path.length);
-  for (const { text } of inOrder) for (const [name, version] of lockedIn(text)) if (!locked.has(name)) locked.set(name, version);
+  for (const { text } of inOrder) for (const [name, version] of cachedLockVersions(text)) if (!locked.has(name)) locked.set(name, version);
   const found = new Map<string, Dependency>();
   for (const { mix, path } of mixes) {
     for (const { name, requirement, isElsewhere, only, range } of mix.dependencies) {
@@ -175,11 +175,11 @@ function dependenciesOf(mixes: readonly MixFile[], texts: readonly TextFile[]): 
   return found;
 }
 
-function releaseOf(mixes: readonly MixFile[], sources: Sources, texts: readonly TextFile[]): ProjectFacts['release'] {
+function releaseSettingsOf(mixes: readonly MixFile[], sources: Sources, texts: readonly TextFile[]): ProjectFacts['release'] {
   const cookies = [
     ...mixes.map(({ path, mix }) => ({ path, cookies: mix.cookies })),
     ...sources
-      .where(scripts, 'rel/config.exs')
+      .where(scriptSearch, 'rel/config.exs')
       .filter(({ path }) => /(?:^|\/)rel\/config\.exs$/.test(path))
       .map((file) => ({ path: file.path, cookies: file.derived(cookiesIn) })),
   ];
@@ -196,7 +196,7 @@ function releaseNamesOf(own: MixFacts | undefined): readonly string[] {
 
 // --- Elixir and OTP
 
-function elixirOf(mixes: readonly MixFile[], texts: readonly TextFile[]): ProjectFacts['elixir'] {
+function elixirRequirementOf(mixes: readonly MixFile[], texts: readonly TextFile[]): ProjectFacts['elixir'] {
   for (const { mix, path } of mixes) if (mix.elixir) return { ...mix.elixir, path };
   for (const { path, tools } of toolVersions(mixes, texts)) {
     const elixir = tools.get('elixir');
@@ -214,10 +214,10 @@ function toolVersions(mixes: readonly MixFile[], texts: readonly TextFile[]) {
  * Returns the lowest OTP version named in `.tool-versions` or by a Docker image, or else the lowest that the Elixir version supports. For a
  * published package the Elixir requirement always counts, because its users may run an older OTP than its authors.
  */
-function otpOf(mixes: readonly MixFile[], texts: readonly TextFile[], own: MixFacts | undefined): ProjectFacts['otp'] {
-  const named: Floor[] = [];
-  const implied: Floor[] = [];
-  const add = (to: Floor[], major: number | undefined, place: Place): void => {
+function minOtpVersionOf(mixes: readonly MixFile[], texts: readonly TextFile[], own: MixFacts | undefined): ProjectFacts['otp'] {
+  const named: MinOtpVersion[] = [];
+  const implied: MinOtpVersion[] = [];
+  const add = (to: MinOtpVersion[], major: number | undefined, place: Place): void => {
     if (major !== undefined && major > 0) to.push({ major, ...place });
   };
   const required = mixes.some(({ mix }) => mix.elixir);
@@ -244,12 +244,12 @@ function otpOf(mixes: readonly MixFile[], texts: readonly TextFile[], own: MixFa
   return lowestOf(named.length > 0 ? named : implied);
 }
 
-type Floor = Place & { readonly major: number };
+type MinOtpVersion = Place & { readonly major: number };
 
 const majorOf = (version = ''): number => Number.parseInt(version, 10);
 
-function lowestOf(floors: readonly Floor[]): Floor | undefined {
-  return floors.reduce<Floor | undefined>((lowest, each) => (lowest && lowest.major <= each.major ? lowest : each), undefined);
+function lowestOf(floors: readonly MinOtpVersion[]): MinOtpVersion | undefined {
+  return floors.reduce<MinOtpVersion | undefined>((lowest, each) => (lowest && lowest.major <= each.major ? lowest : each), undefined);
 }
 
 // --- the cluster
@@ -273,17 +273,17 @@ function clusterSizeOf(
  * Returns the location of `package:` if the project is a library. A project with a release, an image or replicas is an application even so,
  * and so is an umbrella that forms a cluster.
  */
-function libraryIn(mixes: readonly MixFile[], project: Omit<ProjectFacts, 'read'>): Place | undefined {
+function findLibraryDeclaration(mixes: readonly MixFile[], project: Omit<ProjectFacts, 'read'>): Place | undefined {
   const [published] = mixes.flatMap(({ mix, path }) => (mix.packageRange ? { path, range: mix.packageRange } : []));
   if (!published || mixes[0]?.mix.releases.length) return undefined;
   const isDeployed =
-    project.deploymentFiles.some(({ path, facts }) => facts.release && isManifest(path) && !isForTrial(path)) ||
-    project.replicas.some(({ path }) => !isForTrial(path.replace('templates/', ''))) ||
+    project.deploymentFiles.some(({ path, facts }) => facts.release && isManifest(path) && !isDevOrSamplePath(path)) ||
+    project.replicas.some(({ path }) => !isDevOrSamplePath(path.replace('templates/', ''))) ||
     (project.umbrella && project.topologies.some(isInProduction) && project.code.names(supervisor));
   return isDeployed ? undefined : published;
 }
 
-function signsOf(
+function clusterSignsOf(
   inCode: ProjectFacts['signs'],
   dependencies: ReadonlyMap<string, Dependency>,
   release: ProjectFacts['release'],

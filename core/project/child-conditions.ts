@@ -1,10 +1,10 @@
 /** Determines whether every node starts a child, or only those where a condition holds. */
 
-import { inFile, sitesLeadingTo } from '../analysis/solver/ways';
+import { sameFileCallers, sitesLeadingTo } from '../analysis/solver/call-paths';
 import { usesOfPattern } from '../analysis/values/bindings';
 import { conditionsAt } from '../analysis/values/control-dependence';
 import { calledFunction, dependenciesOf, exprsRunBy, localCallsOf, resultsOfFunction } from '../analysis/values/data-flow';
-import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, stepsUpFrom } from '../elixir/facts';
+import { ancestorPairsOf, ancestorsOf, exprsAt, type FileFacts, functionClauseOf } from '../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, stringValue } from '../elixir/ir';
 import { childrenIn } from './children';
 import type { ChildPlace, ProjectFacts } from './project';
@@ -47,7 +47,7 @@ const conditionalChildren = (file: FileFacts) =>
 
 /** Collects the conditions between a child spec and its supervisor, following variables and calls within the file. */
 function conditionsOf(file: FileFacts, child: Expr): readonly Expr[] {
-  const callsOf = inFile(file).callers;
+  const callsOf = sameFileCallers(file).callers;
   // Follow only values with a single use: a child used in both branches of a condition always starts.
   const callers = (e: Expr): readonly Expr[] =>
     [...[...ancestorsOf(file, e)].map((above) => (above.kind === 'match' ? usesOfPattern(file, above.pattern) : [])), callsOf(e)]
@@ -57,14 +57,14 @@ function conditionsOf(file: FileFacts, child: Expr): readonly Expr[] {
     const def = functionClauseOf(file, e)?.def;
     const choices = def && def.clauses.length > 1 ? localCallsOf(file, def).flatMap(({ args }) => args) : [];
     return [
-      ...[...stepsUpFrom(file, e)].flatMap(([parent, at]) => [...conditionsAt(parent, at), ...choicesAt(file, parent, at)]),
+      ...[...ancestorPairsOf(file, e)].flatMap(([parent, at]) => [...conditionsAt(parent, at), ...decidingArguments(file, parent, at)]),
       ...choices,
     ];
   });
 }
 
 /** Returns the arguments that may decide whether a helper adds the child: `primary?()` in `children |> maybe_add(Child, primary?())`. */
-function choicesAt(file: FileFacts, call: Expr, at: Expr): readonly Expr[] {
+function decidingArguments(file: FileFacts, call: Expr, at: Expr): readonly Expr[] {
   const isChoice = call.kind === 'call' && at !== call.args[0] && resultsOfFunction(calledFunction(file, call)).length > 1;
   return isChoice ? call.args.slice(1).filter((arg) => arg !== at) : [];
 }

@@ -2,10 +2,10 @@
 
 import { bodiesOf, branchEndsOf, definitionsOf } from '../analysis/values/data-flow';
 import { type Flow, traceBack } from '../analysis/values/flow/backward';
-import { each, type Part } from '../analysis/values/flow/parts';
+import { type Part, withPath } from '../analysis/values/flow/parts';
 import { collect, type FileFacts, functionsIn, moduleOf, onceFor } from '../elixir/facts';
 import { calledName, type Expr, keywordValue, pairsOf, statementsOf, tupleItems } from '../elixir/ir';
-import { singletons, takesOver } from '../libraries/functions';
+import { restartsOnOtherNode, singletonModules } from '../libraries/functions';
 import type { Range } from '../text/positions';
 
 export interface Child {
@@ -17,7 +17,7 @@ export interface Child {
 
 /** Returns the children of the file's supervisors in source order. Excludes those started dynamically with `start_child`. */
 export const childrenIn = onceFor((file: FileFacts): readonly Child[] => {
-  const visits = /Supervisor|Application/.test(file.text) ? traceBack(file, childFlow, rootsIn(file)).visits : [];
+  const visits = /Supervisor|Application/.test(file.text) ? traceBack(file, childFlow, childListRoots(file)).visits : [];
   const children = visits.flatMap(({ e, path }) => {
     const module = path.length === 0 && specPartsOf(e)?.module;
     return module ? { module, range: e.range } : [];
@@ -26,40 +26,45 @@ export const childrenIn = onceFor((file: FileFacts): readonly Child[] => {
 });
 
 /** Functions whose first argument is a child list. */
-export const supervising: readonly string[] = ['Supervisor.start_link', 'Supervisor.init', 'Supervisor.Spec.supervise', '?.supervise'];
+export const childListFunctions: readonly string[] = [
+  'Supervisor.start_link',
+  'Supervisor.init',
+  'Supervisor.Spec.supervise',
+  '?.supervise',
+];
 
 /** The module that a child specification starts, and its argument. A map and `worker/2` give a list of arguments instead. */
 export function specPartsOf(spec: Expr): { readonly module: string; readonly argument: Expr | undefined } | undefined {
   if (spec.kind === 'call' && spec.name === 'child_spec')
     return spec.module && spec.module !== 'Supervisor' ? { module: spec.module, argument: spec.args[0] } : undefined;
-  const [module, argument] = headOf(spec);
+  const [module, argument] = moduleAndArguments(spec);
   return module?.kind === 'alias' ? { module: module.name, argument } : undefined;
 }
 
-function headOf(spec: Expr): readonly Expr[] {
+function moduleAndArguments(spec: Expr): readonly Expr[] {
   if (spec.kind === 'map') return tupleItems(keywordValue(spec, 'start')).filter((_, at) => at !== 1);
   if (spec.kind !== 'call') return spec.kind === 'tuple' ? spec.items : [spec];
   return /^(?:worker|supervisor)$/.test(spec.name) && (spec.module ?? 'Supervisor.Spec') === 'Supervisor.Spec' ? spec.args : [];
 }
 
-const asLists = (...lists: readonly (Expr | undefined)[]): readonly Part[] => each(lists, ['item']);
+const traceAsLists = (...lists: readonly (Expr | undefined)[]): readonly Part[] => withPath(lists, ['item']);
 
 /** Returns the starting points of the search: arguments to supervisor functions, and variables and functions with names like `children`. */
-function rootsIn(file: FileFacts): readonly Part[] {
+function childListRoots(file: FileFacts): readonly Part[] {
   const isName = (name: string): boolean => /^(?:\w+_)?(?:children|child_specs|workers)$/.test(name);
-  const given = supervising.flatMap((name) => file.calls.get(name) ?? []).flatMap(({ args }) => asLists(args[0]));
+  const given = childListFunctions.flatMap((name) => file.calls.get(name) ?? []).flatMap(({ args }) => traceAsLists(args[0]));
   const named = collect(file.exprs, (e) => (e.kind === 'match' && e.pattern.kind === 'variable' && isName(e.pattern.name) ? e.value : []));
   const returned = functionsIn(file).flatMap((def) => {
-    if (isName(def.name)) return asLists(...bodiesOf(def));
-    return each(def.name === 'child_spec' ? bodiesOf(def).filter((body) => startsOther(body, def.module.name)) : [], []);
+    if (isName(def.name)) return traceAsLists(...bodiesOf(def));
+    return withPath(def.name === 'child_spec' ? bodiesOf(def).filter((body) => startsOtherModule(body, def.module.name)) : [], []);
   });
-  return [...given, ...asLists(...named), ...returned];
+  return [...given, ...traceAsLists(...named), ...returned];
 }
 
 /** Whether a `child_spec` body starts a different module. A spec for the module itself is no evidence that anything starts it. */
-function startsOther(body: Expr, module: string): boolean {
+function startsOtherModule(body: Expr, module: string): boolean {
   const last = statementsOf(body).at(-1);
-  const started = last?.kind === 'map' ? headOf(last)[0] : last?.kind === 'call' && last.args[0];
+  const started = last?.kind === 'map' ? moduleAndArguments(last)[0] : last?.kind === 'call' && last.args[0];
   return !!started && started.kind === 'alias' && started.name !== module;
 }
 
@@ -73,29 +78,29 @@ const childFlow: Flow<never> = {
     // Each value of an attribute counts: it may be set in branches, or accumulate.
     const written = e.kind === 'attribute' ? moduleOf(file, e)?.attributes.get(e.name) : undefined;
     const values = written ?? branchEndsOf(e) ?? definitionsOf(file, e);
-    return [...each(values, path), ...(path.length > 0 ? partsOfList(e, values.length > 0) : partsOfChild(e))];
+    return [...withPath(values, path), ...(path.length > 0 ? partsOfList(e, values.length > 0) : partsOfChild(e))];
   },
 };
 
 function partsOfList(e: Expr, isDefinedHere: boolean): readonly Part[] {
-  if (e.kind === 'list') return [...each(e.items, []), ...asLists(e.tail)];
-  if (e.kind === 'binary') return e.operator === '&&' || e.operator === 'and' ? asLists(e.right) : asLists(e.left, e.right);
-  if (e.kind === 'for') return each([e.body], []);
+  if (e.kind === 'list') return [...withPath(e.items, []), ...traceAsLists(e.tail)];
+  if (e.kind === 'binary') return e.operator === '&&' || e.operator === 'and' ? traceAsLists(e.right) : traceAsLists(e.left, e.right);
+  if (e.kind === 'for') return withPath([e.body], []);
   if (e.kind !== 'call' || !(isDefinedHere || isListCall(e) || (e.piped && e.local))) return [];
-  return e.args.flatMap((arg) => (arg.kind === 'fn' ? arg.clauses.map(({ body }): Part => [body, []]) : asLists(arg)));
+  return e.args.flatMap((arg) => (arg.kind === 'fn' ? arg.clauses.map(({ body }): Part => [body, []]) : traceAsLists(arg)));
 }
 
 /** Whether this is an `Enum`, `List` or `++` call, which is assumed to build a list from its arguments. */
 const isListCall = (e: Expr): boolean => e.kind === 'call' && (e.module === 'Enum' || e.module === 'List' || calledName(e) === 'Kernel.++');
 
 function partsOfChild(e: Expr): readonly Part[] {
-  if (e.kind === 'list' || e.kind === 'for' || isListCall(e)) return asLists(e);
-  if (e.kind === 'binary') return e.operator === '++' ? asLists(e) : each([e.right], []);
-  if (e.kind === 'call') return calledName(e) === 'Supervisor.child_spec' ? each([e.args[0]], []) : [];
+  if (e.kind === 'list' || e.kind === 'for' || isListCall(e)) return traceAsLists(e);
+  if (e.kind === 'binary') return e.operator === '++' ? traceAsLists(e) : withPath([e.right], []);
+  if (e.kind === 'call') return calledName(e) === 'Supervisor.child_spec' ? withPath([e.args[0]], []) : [];
   const [module, argument] = e.kind === 'tuple' ? e.items : [];
   if (module?.kind !== 'alias' || !argument) return [];
   // Follow a `children:` option only for known libraries. An unknown module could run them on any node.
-  const keys = singletons.includes(module.name) || takesOver(module.name) ? /^child(?:_spec|ren)?$/ : /^child(?:_spec)?$/;
+  const keys = singletonModules.includes(module.name) || restartsOnOtherNode(module.name) ? /^child(?:_spec|ren)?$/ : /^child(?:_spec)?$/;
   const inside = pairsOf(argument).flatMap(({ key, value }) => (key.kind === 'atom' && keys.test(key.value) ? value : []));
-  return each(singletons.includes(module.name) && inside.length === 0 ? [argument] : inside, []);
+  return withPath(singletonModules.includes(module.name) && inside.length === 0 ? [argument] : inside, []);
 }

@@ -8,18 +8,18 @@ import { type FileFacts, functionsIn } from '../elixir/facts';
 import type { Clause, Expr } from '../elixir/ir';
 import { directoryOf, normalisePath } from '../text/paths';
 import type { Place } from '../text/positions';
-import { type BranchTest, isEnvironment, testAt, testOf, testsOfClauses } from './branch-tests';
-import { passesIn } from './environment';
+import { type BranchTest, branchTestAt, branchTestOf, isEnvironment, testsOfClauses } from './branch-tests';
+import { passesInEnvironment } from './environment';
 import type { App } from './project';
 import { appAt } from './project';
 
 /** Returns the `mix.exs` option that excludes the file from the production build, or undefined if none does. */
-export function leftOutBy(code: Code, apps: readonly App[], path: string): Place | undefined {
+export function findProductionExclusion(code: Code, apps: readonly App[], path: string): Place | undefined {
   const app = appAt(apps, path);
   if (!app || !path.endsWith('.ex')) return undefined;
-  const [umbrella] = app.root === '' ? [] : code.gatherIn('mix.exs', compiledIn);
+  const [umbrella] = app.root === '' ? [] : code.gatherIn('mix.exs', readCompiledPaths);
   if (umbrella?.apps && !umbrella.apps.includes(app.name)) return umbrella;
-  const [mix] = code.gatherIn(normalisePath(`${app.root}/mix.exs`).replace(/^\//, ''), compiledIn);
+  const [mix] = code.gatherIn(normalisePath(`${app.root}/mix.exs`).replace(/^\//, ''), readCompiledPaths);
   const isIn = (directory: string): boolean => `/${path}/`.startsWith(`${directory}/`) || directory === '/';
   if (!mix?.production || mix.production.some(isIn)) return undefined;
   // A file beside `mix.exs` is probably a draft, and one in another `lib` may belong to another project. These count as excluded only if
@@ -32,7 +32,7 @@ export function leftOutBy(code: Code, apps: readonly App[], path: string): Place
  * Reads `elixirc_paths` and `apps` from a `mix.exs`. Directories start with `/`, the project root. A list is undefined if it is absent or
  * partly computed.
  */
-function compiledIn(file: FileFacts) {
+function readCompiledPaths(file: FileFacts) {
   const project = functionsIn(file).find(({ name, minArity }) => name === 'project' && minArity === 0);
   const body = project?.clauses[0]?.clause.body;
   if (!project || !body) return [];
@@ -62,11 +62,11 @@ function textsOf(list: Value): readonly string[] | undefined {
 /** Returns an evaluator that takes the branches and function clauses selected by the given Mix environment. */
 function evaluatorIn(file: FileFacts, environment: string): (e: Expr) => Value {
   const bodyOf = (clauses: readonly Clause[], test: (clause: Clause) => BranchTest, given = environment) =>
-    clauses.find((clause) => passesIn(given, test(clause)))?.body;
+    clauses.find((clause) => passesInEnvironment(given, test(clause)))?.body;
   return evaluatorWhere(file, (e) => {
-    if (e.kind === 'case' || e.kind === 'cond') return bodyOf(e.clauses, (clause) => testAt(file, e, clause));
+    if (e.kind === 'case' || e.kind === 'cond') return bodyOf(e.clauses, (clause) => branchTestAt(file, e, clause));
     if (e.kind === 'if') {
-      const holds = passesIn(environment, testOf(file, e.condition));
+      const holds = passesInEnvironment(environment, branchTestOf(file, e.condition));
       return holds === undefined ? undefined : ((holds ? e.consequent : e.alternative) ?? null);
     }
     const def = e.kind === 'call' ? calledFunction(file, e) : undefined;

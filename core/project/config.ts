@@ -7,11 +7,11 @@ import { ancestorsOf, type FileFacts, moduleOf, onceFor } from '../elixir/facts'
 import type { Call, Expr } from '../elixir/ir';
 import { directoryOf, normalisePath } from '../text/paths';
 import type { Range } from '../text/positions';
-import { bitOf, type Environments, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
+import { type Environments, environmentBit, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
 import type { ConfigEntry, Environment } from './project';
 
 /** One action of a config file: it sets a key or imports another file. */
-type Step = Setting | Import;
+type ConfigStep = Setting | Import;
 interface Setting {
   readonly kind: 'setting';
   readonly entry: ConfigEntry;
@@ -33,7 +33,7 @@ const importLimit = 200;
 export function configIn(file: FileFacts): readonly ConfigEntry[] {
   const named = environmentsOfPath(file.path);
   return stepsOf(file).flatMap((step) =>
-    step.kind === 'setting' ? placed(step.entry, step.environments & named || step.environments) : [],
+    step.kind === 'setting' ? withEnvironment(step.entry, step.environments & named || step.environments) : [],
   );
 }
 
@@ -63,28 +63,31 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
     for (const step of stepsOf(file)) {
       const environments = step.environments & set;
       if (environments === 0 || entries.length >= entryLimit * 4) continue;
-      if (step.kind === 'setting') entries.push(placed({ ...step.entry, conditions: conditions + step.entry.conditions }, environments));
+      if (step.kind === 'setting')
+        entries.push(withEnvironment({ ...step.entry, conditions: conditions + step.entry.conditions }, environments));
       else
         for (const target of targetsOf(step.template, path, environments))
           visit(target.path, target.environments, [...stack, path], conditions + step.conditions);
     }
   };
 
-  const targetsOf = (template: string, from: string, environments: Environments): readonly Target[] => {
+  const targetsOf = (template: string, from: string, environments: Environments): readonly ImportTarget[] => {
     const full = normalisePath(template.startsWith('/') ? template.slice(1) : `${directoryOf(from)}/${template}`).replace(/^\//, '');
     if (!/[*\0]/.test(full)) return [{ path: full, environments }];
     const pattern = ++globs > importLimit ? undefined : globOf(full);
     if (!pattern) return [];
-    const targets: Target[] = [];
+    const targets: ImportTarget[] = [];
     for (const path of paths) {
       const match = pattern.exec(path);
       if (!match) continue;
-      const set = match[1] === undefined ? environments : bitOf(match[1]) & environments;
+      const set = match[1] === undefined ? environments : environmentBit(match[1]) & environments;
       if (set !== 0) targets.push({ path, environments: set, ...(match[1] !== undefined && { name: match[1] }) });
     }
     // If `prod.exs` exists, do not take a file like `production_checks.exs` for the config of an environment.
     const hasProd = targets.some(({ name }) => name === 'prod');
-    return targets.filter(({ name = '' }) => !hasProd || !/[_-]/.test(name)).sort((a, b) => orderOf(a.name) - orderOf(b.name));
+    return targets
+      .filter(({ name = '' }) => !hasProd || !/[_-]/.test(name))
+      .sort((a, b) => environmentOrder(a.name) - environmentOrder(b.name));
   };
 
   const once = (path: string, environments: Environments): void => {
@@ -93,7 +96,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
   const inside = (root: ConfigRoot, path: string): string => normalisePath(`${root.directory}/${path}`).replace(/^\//, '');
   const compiled = (root: ConfigRoot): void => {
     once(inside(root, root.configPath ?? 'config/config.exs'), everyEnvironment);
-    for (const name of ['dev', 'test', 'prod']) once(inside(root, `config/${name}.exs`), bitOf(name));
+    for (const name of ['dev', 'test', 'prod']) once(inside(root, `config/${name}.exs`), environmentBit(name));
   };
 
   const [own, ...apps] = roots;
@@ -104,7 +107,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
   for (const app of apps) compiled(app);
   entries = [...entries, ...main];
   for (const root of [...apps, own]) {
-    once(inside(root, 'config/releases.exs'), bitOf('prod'));
+    once(inside(root, 'config/releases.exs'), environmentBit('prod'));
     once(inside(root, 'config/runtime.exs'), everyEnvironment);
   }
   return entries;
@@ -130,17 +133,17 @@ export function settingOf(
 
 /** Whether a setting is under no condition, except for the one that selects its environment. */
 export const isUnconditional = ({ conditions, environment, path }: ConfigEntry): boolean =>
-  conditions <= (environment !== undefined && environmentsOfPath(path) !== bitOf(environment) ? 1 : 0);
+  conditions <= (environment !== undefined && environmentsOfPath(path) !== environmentBit(environment) ? 1 : 0);
 
 const isLiteral = (e: Expr): boolean => /^(?:atom|alias|integer|float|string|charlist|tuple|map)$/.test(e.kind);
 
-interface Target {
+interface ImportTarget {
   readonly path: string;
   readonly environments: Environments;
   readonly name?: string;
 }
 
-const orderOf = (name: string | undefined): number => (name === undefined ? 0 : ['dev', 'test', 'prod'].indexOf(name) + 1);
+const environmentOrder = (name: string | undefined): number => (name === undefined ? 0 : ['dev', 'test', 'prod'].indexOf(name) + 1);
 
 function globOf(template: string): RegExp | undefined {
   const pieces = template.split(/(\*+|\0)/);
@@ -156,15 +159,15 @@ function globOf(template: string): RegExp | undefined {
   return new RegExp(`^${source.join('')}$`);
 }
 
-function placed(entry: ConfigEntry, environments: Environments): ConfigEntry {
+function withEnvironment(entry: ConfigEntry, environments: Environments): ConfigEntry {
   const environment = environmentOf(environments);
   return environment === undefined ? entry : { ...entry, environment };
 }
 
 // --- one file
 
-const stepsOf = onceFor((file: FileFacts): readonly Step[] => {
-  const made: Step[] = [];
+const stepsOf = onceFor((file: FileFacts): readonly ConfigStep[] => {
+  const made: ConfigStep[] = [];
   const budget = { left: entryLimit };
   for (const call of configCalls(file)) {
     const environments = environmentsAt(file, call);
@@ -172,15 +175,15 @@ const stepsOf = onceFor((file: FileFacts): readonly Step[] => {
       for (const entry of settingsOf(file, call, budget)) made.push({ kind: 'setting', entry, environments });
       continue;
     }
-    const template = importedBy(file, call);
+    const template = importedPathOf(file, call);
     // A condition that selects the environment is already part of `environments`.
-    const conditions = Math.max(0, conditionsAround(file, call) - Number(environmentOf(environments) !== undefined));
+    const conditions = Math.max(0, countEnclosingConditions(file, call) - Number(environmentOf(environments) !== undefined));
     if (template !== undefined) made.push({ kind: 'import', template, environments, conditions });
   }
   return made;
 });
 
-const conditionsAround = (file: FileFacts, e: Expr): number =>
+const countEnclosingConditions = (file: FileFacts, e: Expr): number =>
   [...ancestorsOf(file, e)].filter(({ kind }) => kind === 'if' || kind === 'case' || kind === 'cond').length;
 
 function configCalls(file: FileFacts): readonly Call[] {
@@ -193,7 +196,7 @@ function configCalls(file: FileFacts): readonly Call[] {
 }
 
 /** Returns the path loaded by `import_config path` or `Code.require_file path, directory`. The directory defaults to the project root. */
-function importedBy(file: FileFacts, call: Call): string | undefined {
+function importedPathOf(file: FileFacts, call: Call): string | undefined {
   const [path, directory] = call.args.map((arg) => {
     const value = evaluate(file, arg);
     return templateOf(value.kind === 'list' && value.items.length === 1 ? value.items[0] : value);
@@ -212,7 +215,7 @@ function* settingsOf(file: FileFacts, call: Call, budget: Budget): Generator<Con
   for (const app of optionsOf(evaluate(file, appArg))) {
     if (app.kind !== 'atom') continue;
     if (!third) {
-      yield* below(file, app.value, [], evaluate(file, second), budget);
+      yield* nestedSettings(file, app.value, [], evaluate(file, second), budget);
       continue;
     }
     const value = evaluate(file, third);
@@ -220,19 +223,19 @@ function* settingsOf(file: FileFacts, call: Call, budget: Budget): Generator<Con
       const name = keyOf(key);
       if (name === undefined) continue;
       const range = { start: second.range.start, end: third.range.end };
-      yield* setting(file, app.value, [name], { range, key: second }, value, budget);
+      yield* settingWithNested(file, app.value, [name], { range, key: second }, value, budget);
     }
   }
 }
 
-function* below(file: FileFacts, app: string, keys: readonly string[], value: Value, budget: Budget): Generator<ConfigEntry> {
+function* nestedSettings(file: FileFacts, app: string, keys: readonly string[], value: Value, budget: Budget): Generator<ConfigEntry> {
   const entries: readonly Entry[] = value.kind === 'list' ? (entriesOf(value) ?? []) : [];
   for (const entry of entries) {
-    yield* setting(file, app, [...keys, entry.name], { range: entry.expr.range, key: entry.key.expr }, entry.value, budget);
+    yield* settingWithNested(file, app, [...keys, entry.name], { range: entry.expr.range, key: entry.key.expr }, entry.value, budget);
   }
 }
 
-function* setting(
+function* settingWithNested(
   file: FileFacts,
   app: string,
   keys: readonly string[],
@@ -241,7 +244,7 @@ function* setting(
   budget: Budget,
 ): Generator<ConfigEntry> {
   if (budget.left-- <= 0 || keys.length > keyLimit) return;
-  const conditions = conditionsAround(file, key);
+  const conditions = countEnclosingConditions(file, key);
   yield { app, keys, value: value.expr, evaluated: value, conditions, path: file.path, range, keyRange: key.range };
-  yield* below(file, app, keys, value, budget);
+  yield* nestedSettings(file, app, keys, value, budget);
 }

@@ -3,18 +3,18 @@
 import { roleOf } from '../analysis/sources/file-role';
 import { type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
-import { type BranchTest, passes, testAt } from './branch-tests';
+import { type BranchTest, branchTestAt, evaluateBranchTest } from './branch-tests';
 import type { Environment } from './project';
 
 /** A set of Mix environments, as a bitmask of `environmentBit` values. */
 export type Environments = number;
 
-const names: readonly Environment[] = ['dev', 'test', 'prod'];
+const standardEnvironments: readonly Environment[] = ['dev', 'test', 'prod'];
 export const everyEnvironment: Environments = 7;
 
 /** Returns an environment's bit. Names like `production` and `staging` count as `prod`. Other custom names give 0. */
-export function bitOf(name: string): Environments {
-  const index = (names as readonly string[]).indexOf(name);
+export function environmentBit(name: string): Environments {
+  const index = (standardEnvironments as readonly string[]).indexOf(name);
   if (index >= 0) return 1 << index;
   return /^(?:prod|stag)/.test(name) ? 4 : 0;
 }
@@ -35,25 +35,25 @@ export const isForProduction = (only: readonly string[] | undefined): boolean =>
   only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
 
 export function environmentNames(set: Environments): readonly Environment[] {
-  return names.filter((_, i) => set & (1 << i));
+  return standardEnvironments.filter((_, i) => set & (1 << i));
 }
 
 /** Returns the environments that a path implies: `config/dev.exs`, `config/prod.secret.exs`, `config/dev/…` and `test/…` each imply one. */
 export function environmentsOfPath(path: string): Environments {
   const named = /(?:^|\/)config\/(?:.*\/)?(dev|test|prod|releases|bench\w*)(?:\/.*|\.[^/]*)?\.exs$/.exec(path)?.[1];
-  if (named !== undefined) return named === 'releases' ? 4 : bitOf(named) || 1;
+  if (named !== undefined) return named === 'releases' ? 4 : environmentBit(named) || 1;
   return roleOf(path) === 'test' ? 2 : everyEnvironment;
 }
 
 /** Whether the expression can run in production, judging by its enclosing branches and its file's path. */
 export const runsInProduction = (file: FileFacts, e: Expr): boolean =>
-  (environmentsAt(file, e) & environmentsOfPath(file.path) & bitOf('prod')) !== 0;
+  (environmentsAt(file, e) & environmentsOfPath(file.path) & environmentBit('prod')) !== 0;
 
-const masksIn = onceFor((_: FileFacts) => new Map<number, Environments>());
+const environmentMaskCache = onceFor((_: FileFacts) => new Map<number, Environments>());
 
 /** Returns the environments in which the enclosing branches let an expression run. Ignores the file's path. */
 export function environmentsAt(file: FileFacts, e: Expr): Environments {
-  const known = masksIn(file);
+  const known = environmentMaskCache(file);
   const path: Expr[] = [];
   let set: Environments | undefined;
   for (let at: Expr | undefined = e; at; at = parentOf(file, at)) {
@@ -64,19 +64,21 @@ export function environmentsAt(file: FileFacts, e: Expr): Environments {
   set ??= everyEnvironment;
   for (const child of path.reverse()) {
     const parent = parentOf(file, child);
-    set = parent ? set & environmentsPassing(testAt(file, parent, child)) : everyEnvironment;
+    set = parent ? set & environmentsPassing(branchTestAt(file, parent, child)) : everyEnvironment;
     known.set(child.id, set);
   }
   return set;
 }
 
 /** Whether the environment is in the list. Returns undefined if only a similar name is, such as `:staging` for `prod`. */
-export const isAmong = (environment: string, listed: readonly string[]): boolean | undefined =>
-  listed.includes(environment) || (listed.some((name) => bitOf(name) & bitOf(environment)) ? undefined : false);
+export const isEnvironmentListed = (environment: string, listed: readonly string[]): boolean | undefined =>
+  listed.includes(environment) || (listed.some((name) => environmentBit(name) & environmentBit(environment)) ? undefined : false);
 
 /** Evaluates a test in an environment. Returns undefined if the result is unknown, for example because it depends on a setting. */
-export const passesIn = (environment: string, test: BranchTest): boolean | undefined =>
-  passes(test, ({ subject, among }) => (subject === 'environment' ? isAmong(environment, among) : undefined));
+export const passesInEnvironment = (environment: string, test: BranchTest): boolean | undefined =>
+  evaluateBranchTest(test, ({ subject, among }) => (subject === 'environment' ? isEnvironmentListed(environment, among) : undefined));
 
 const environmentsPassing = (test: BranchTest): Environments =>
-  test ? names.reduce((set, name) => (passesIn(name, test) === false ? set : set | bitOf(name)), 0) : everyEnvironment;
+  test
+    ? standardEnvironments.reduce((set, name) => (passesInEnvironment(name, test) === false ? set : set | environmentBit(name)), 0)
+    : everyEnvironment;

@@ -8,21 +8,21 @@ import type { ProjectFacts } from './project';
  * The evidence that a project runs as a cluster. `signs`: its nodes communicate. `package`: it is a library, which others may run in a
  * cluster. `none`: nothing suggests a second node.
  */
-export type Evidence = 'signs' | 'package' | 'none';
+export type ClusterEvidence = 'signs' | 'package' | 'none';
 
-export function evidenceOf(project: ProjectFacts): Evidence {
-  if (project.hasSigns && !runsAlone(project)) return 'signs';
+export function clusterEvidenceOf(project: ProjectFacts): ClusterEvidence {
+  if (project.hasSigns && !runsSingleInstance(project)) return 'signs';
   return project.package ? 'package' : 'none';
 }
 
 /** Applies `"cluster": true` from `.netsplit.json`. It counts as a sign of a cluster, and overrides manifests with a single replica. */
-export function asDeclared(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {
-  return cluster && evidenceOf(project) !== 'signs' ? asCluster(project) : project;
+export function withClusterSetting(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {
+  return cluster && clusterEvidenceOf(project) !== 'signs' ? asCluster(project) : project;
 }
 
 const asCluster = onceFor((project: ProjectFacts): ProjectFacts => {
   const declared = { what: '"cluster": true', path: '.netsplit.json', range: { start: 0, end: 0 } };
-  const replicas = runsAlone(project) ? [] : project.replicas;
+  const replicas = runsSingleInstance(project) ? [] : project.replicas;
   // Inherit instead of spreading, so that lazy facts are not evaluated.
   return Object.create(project, {
     signs: { value: [declared, ...project.signs] },
@@ -32,7 +32,7 @@ const asCluster = onceFor((project: ProjectFacts): ProjectFacts => {
 });
 
 /** Whether the deployment asks for exactly one instance. A count in `fly.toml` is only a minimum, so it does not qualify. */
-export const runsAlone = (project: ProjectFacts): boolean =>
+export const runsSingleInstance = (project: ProjectFacts): boolean =>
   project.replicas.length > 0 && project.replicas.every(({ count, kind }) => count === 1 && kind !== 'fly') && !hasSeveralRoles(project);
 
 /** Whether a clustered project runs as several workloads in one environment, such as `web` and `worker`. */
@@ -54,7 +54,7 @@ export const isUnreachable = ({ release }: Pick<ProjectFacts, 'release'>): boole
   );
 
 /** Whether the deployment asks for more than one instance. */
-export const runsSeveral = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean => replicas.some(({ count }) => count > 1);
+export const runsMultipleInstances = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean => replicas.some(({ count }) => count > 1);
 
 /** Whether the project is a standalone application rather than a library, so that all callers are in its own code. */
 export function isApplication({ package: published, code }: Pick<ProjectFacts, 'package' | 'code'>): boolean {
@@ -62,7 +62,7 @@ export function isApplication({ package: published, code }: Pick<ProjectFacts, '
 }
 
 /** The recognised signs of a cluster, as Markdown list items. */
-export const signsThatCount: readonly string[] = [
+export const clusterSignDescriptions: readonly string[] = [
   'a dependency for communication between nodes, unless it is only for development and tests: libcluster, horde, ra, delta_crdt, …',
   'a call that requires other nodes, outside of tests and scripts: `Node.connect/1`, `Node.ping/1`, `:net_kernel.monitor_nodes/2`, `:global.trans/2`, `:rpc`, `:erpc`, …',
   `for the findings of one file: a \`{:global, name}\` in it (without deployment files, or a node name at loopback), or a call of ${[...distributionModules].map((name) => `\`${name}\``).join(', ')}`,

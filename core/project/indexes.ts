@@ -11,7 +11,7 @@ interface Index {
   readonly isPartial: boolean;
 }
 
-type Change = { readonly table: string } & (
+type SchemaChange = { readonly table: string } & (
   | { readonly does: 'create' | 'drop' }
   | { readonly does: 'rename'; readonly to: string }
   | { readonly does: 'add index'; readonly index: Index }
@@ -32,7 +32,7 @@ export interface Uniqueness {
 
 /** Returns undefined if there is no relevant index and no migration creates the table. */
 export function uniquenessIn(project: ProjectFacts, table: string, columns: readonly string[]): Uniqueness | undefined {
-  const { indexes, isCreated } = tableAfter(changesOf(project, table), table);
+  const { indexes, isCreated } = replayChanges(changesOf(project, table), table);
   const within = indexes.filter((index) => index.columns.length > 0 && index.columns.every((column) => columns.includes(column)));
   const whole = within.find(({ isPartial }) => !isPartial);
   if (whole) return { kind: 'unique', columns: whole.columns };
@@ -44,9 +44,9 @@ export function uniquenessIn(project: ProjectFacts, table: string, columns: read
 }
 
 /** Returns the changes of all migrations that mention the table under its current or a former name, in version order. */
-function changesOf(project: ProjectFacts, table: string): readonly Change[] {
+function changesOf(project: ProjectFacts, table: string): readonly SchemaChange[] {
   const names = new Set([table]);
-  const migrations = new Map<string, readonly Change[]>();
+  const migrations = new Map<string, readonly SchemaChange[]>();
   for (const name of names) {
     for (const { version, changes } of project.code.gather(['Migration', name, /create|rename|unique|drop|remove/i], migrationsIn)) {
       migrations.set(version, changes);
@@ -56,7 +56,7 @@ function changesOf(project: ProjectFacts, table: string): readonly Change[] {
   return [...migrations].sort(([a], [b]) => Number.parseInt(a, 10) - Number.parseInt(b, 10)).flatMap(([, changes]) => changes);
 }
 
-function tableAfter(changes: readonly Change[], wanted: string) {
+function replayChanges(changes: readonly SchemaChange[], wanted: string) {
   const tables = new Map<string, { isCreated: boolean; indexes: readonly Index[] }>();
   const tableNamed = (name: string) => tables.get(name) ?? { isCreated: false, indexes: [] };
   for (const change of changes) {
@@ -92,7 +92,7 @@ function tableAfter(changes: readonly Change[], wanted: string) {
   return tableNamed(wanted);
 }
 
-function migrationsIn(file: FileFacts): readonly { readonly version: string; readonly changes: readonly Change[] }[] {
+function migrationsIn(file: FileFacts): readonly { readonly version: string; readonly changes: readonly SchemaChange[] }[] {
   if (!/(?:^|\/)\w*migrations\//.test(file.path)) return [];
   const forward = functionsIn(file).filter(({ kind, name }) => kind === 'def' && name !== 'down');
 
@@ -101,7 +101,7 @@ function migrationsIn(file: FileFacts): readonly { readonly version: string; rea
   return [{ version: `${file.path.slice(file.path.lastIndexOf('/') + 1)} ${file.path}`, changes }];
 }
 
-function changesBy(file: FileFacts, call: Call): readonly Change[] {
+function changesBy(file: FileFacts, call: Call): readonly SchemaChange[] {
   const [first, second, third] = call.args;
   if (call.name === 'execute') return first ? changesInSql(file.text.slice(first.range.start, first.range.end)) : [];
   if (/^remove(?:_if_exists)?$/.test(call.name)) {
@@ -122,11 +122,11 @@ function changesBy(file: FileFacts, call: Call): readonly Change[] {
     const isKey = /^(?:add|modify)$/.test(name) && isTrue(keywordValue(args.at(-1), 'primary_key'));
     return (isKey && nameOf(args[0])) || [];
   });
-  const key: Change = { does: 'add index', table, index: { name: `${table}_pkey`, columns, isPartial: false } };
+  const key: SchemaChange = { does: 'add index', table, index: { name: `${table}_pkey`, columns, isPartial: false } };
   return [...(call.name === 'alter' ? [] : [{ does: 'create', table } as const]), ...(columns.length > 0 ? [key] : [])];
 }
 
-function changesOfIndex(file: FileFacts, call: Call): readonly Change[] {
+function changesOfIndex(file: FileFacts, call: Call): readonly SchemaChange[] {
   const [first, given, options] = call.args;
   const table = nameOf(first);
   if (table === undefined) return [];
@@ -144,23 +144,25 @@ function changesOfIndex(file: FileFacts, call: Call): readonly Change[] {
 }
 
 const sqlName = String.raw`(?:\w+\.)?\\?"?(\w+)\\?"?`;
-const createdIndex = new RegExp(
+const createIndexPattern = new RegExp(
   String.raw`UNIQUE\s+INDEX\s+(?:CONCURRENTLY\s+)?(?:IF NOT EXISTS\s+)?(?:${sqlName}\s+)?ON\s+(?:ONLY\s+)?${sqlName}[^(]*\(([^)]*)\)(\s*WHERE)?`,
   'i',
 );
-const addedConstraint = new RegExp(
+const addConstraintPattern = new RegExp(
   String.raw`ALTER\s+TABLE\s+(?:ONLY\s+)?${sqlName}\s+(?:ADD\s+CONSTRAINT\s+${sqlName})?[^(]*?\b(?:UNIQUE|PRIMARY KEY)\b\s*(?:\(([^)]*)\))?`,
   'i',
 );
-const droppedIndex = new RegExp(String.raw`DROP\s+(?:INDEX|CONSTRAINT)\s+(?:CONCURRENTLY\s+)?(?:IF EXISTS\s+)?${sqlName}`, 'i');
+const dropIndexPattern = new RegExp(String.raw`DROP\s+(?:INDEX|CONSTRAINT)\s+(?:CONCURRENTLY\s+)?(?:IF EXISTS\s+)?${sqlName}`, 'i');
 
-function changesInSql(sql: string): readonly Change[] {
-  const indexOf = (table: string, name = '', list = '?', where?: string): Change => {
+function changesInSql(sql: string): readonly SchemaChange[] {
+  const indexOf = (table: string, name = '', list = '?', where?: string): SchemaChange => {
     const columns = plainColumns(list.split(',').map((column) => column.replace(/[\s"\\]/g, '')));
     return { does: 'add index', table, index: { name, columns, isPartial: where !== undefined } };
   };
-  return sql.split(';').flatMap((statement): readonly Change[] => {
-    const [created, added, dropped] = [createdIndex, addedConstraint, droppedIndex].map((pattern) => pattern.exec(statement));
+  return sql.split(';').flatMap((statement): readonly SchemaChange[] => {
+    const [created, added, dropped] = [createIndexPattern, addConstraintPattern, dropIndexPattern].map((pattern) =>
+      pattern.exec(statement),
+    );
     return [
       ...(dropped?.[1] ? [{ does: 'drop index', table: '', name: dropped[1] } as const] : []),
       ...(created?.[2] ? [indexOf(created[2], created[1], created[3], created[4])] : []),

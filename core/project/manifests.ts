@@ -3,7 +3,7 @@ import { Lexer } from 'yaml';
 import { isFetchedOrBuilt } from '../analysis/sources/file-role';
 import type { Comment, FileFacts } from '../elixir/facts';
 
-const notDeployed =
+const nonDeploymentDirPattern =
   /(?:^|\/)(?:test|tests|spec|fixtures|cover|priv\/templates|\.github(?!\/(?:k8s|kubernetes|deploy|manifests|helm)\/)|\.gitlab|\.circleci|\.ci)\//;
 const elixirManifest = /(?:^|\/)(?:mix\.exs|config\/(?:.*\/)?[^/]+\.exs|rel\/config\.exs)$/;
 
@@ -13,7 +13,7 @@ const elixirManifest = /(?:^|\/)(?:mix\.exs|config\/(?:.*\/)?[^/]+\.exs|rel\/con
  */
 export function isProjectFile(path: string): boolean {
   if (isFetchedOrBuilt(path)) return false;
-  return elixirManifest.test(path) || (!notDeployed.test(path) && kindOf(path) !== undefined);
+  return elixirManifest.test(path) || (!nonDeploymentDirPattern.test(path) && manifestKindOf(path) !== undefined);
 }
 
 /**
@@ -21,25 +21,25 @@ export function isProjectFile(path: string): boolean {
  * cannot.
  */
 export function isManifest(path: string): boolean {
-  const kind = kindOf(path);
+  const kind = manifestKindOf(path);
   return kind !== undefined && ['image', 'fly', 'flags', 'shell', 'yaml'].includes(kind) && !path.startsWith('../') && isProjectFile(path);
 }
 
 /** Whether the relative path is the `mix.exs` of another project in the repository. Such files are read as text, not parsed. */
-export const isNeighbour = (path: string): boolean => path.startsWith('../') && path.endsWith('/mix.exs');
+export const isSiblingMixFile = (path: string): boolean => path.startsWith('../') && path.endsWith('/mix.exs');
 
 export function isElixir(path: string): boolean {
   return /\.exs?$/.test(path);
 }
 
-export type Subject = 'elixir' | 'manifest';
+export type LintFileType = 'elixir' | 'manifest';
 
 /**
  * Returns how to lint the file at a project-relative path, or undefined to skip it. Manifests need a project. An unrecognised file counts
  * as Elixir, since the user asked for it explicitly.
  */
-export function subjectOf(path: string, hasProject: boolean): Subject | undefined {
-  if (isElixir(path) || kindOf(path) === undefined) return 'elixir';
+export function lintFileTypeOf(path: string, hasProject: boolean): LintFileType | undefined {
+  if (isElixir(path) || manifestKindOf(path) === undefined) return 'elixir';
   return hasProject && isManifest(path) ? 'manifest' : undefined;
 }
 
@@ -63,7 +63,7 @@ const deploymentJson =
   /task[-_.]?def|container[-_]?def|(?:^|[/._-])ecs[/._-]|cloudformation|(?:^|\/)(?:\.aws|\.?k8s|kube|kubernetes)\/|(?:^|\/)deploy\/(?:[\w-]{1,50}[-_.])?(?:task|service|deployment)\./i;
 
 /** Classifies a file by its name and folder. Returns undefined for Elixir files and unrecognised ones. */
-export function kindOf(path: string): ManifestKind | undefined {
+export function manifestKindOf(path: string): ManifestKind | undefined {
   const name = path.slice(path.lastIndexOf('/') + 1);
   if (name === 'mix.lock') return 'lock';
   if (name === '.tool-versions') return 'tools';
@@ -91,7 +91,7 @@ function isDockerfile(name: string): boolean {
 }
 
 /** Whether the path marks a deployment file as being for development, tests or an example: `docker-compose.dev.yml`. */
-export function isForTrial(path: string): boolean {
+export function isDevOrSamplePath(path: string): boolean {
   return /(?:^|[/._-])(?:dev|devel|development|tests?|local|ci|e2e|override|examples?|samples?|templates?|backup|bak|old)(?:[/._-]|$)/i.test(
     path,
   );
@@ -104,7 +104,7 @@ export function manifestFacts(path: string, text: string): FileFacts {
     text,
     modules: [],
     script: { kind: 'block', id: -1, range: { start: 0, end: 0 }, body: [] },
-    comments: commentsIn(kindOf(path), text),
+    comments: commentsIn(manifestKindOf(path), text),
     calls: new Map(),
     captures: new Map(),
     parents: new Int32Array(0),
@@ -119,7 +119,7 @@ function commentsIn(kind: ManifestKind | undefined, text: string): readonly Comm
   // Comments are only needed for `netsplit:` suppressions.
   if (!text.includes('netsplit:')) return [];
   if (kind === 'yaml') return yamlComments(text);
-  return [...text.matchAll(comments[kind ?? 'shell'] ?? hashComment)].flatMap((match) => {
+  return [...text.matchAll(commentPatterns[kind ?? 'shell'] ?? hashComment)].flatMap((match) => {
     const [whole, comment] = match;
     const start = match.index + whole.length - (comment?.length ?? 0);
     return comment === undefined ? [] : [{ text: comment, range: { start, end: start + comment.length } }];
@@ -129,23 +129,23 @@ function commentsIn(kind: ManifestKind | undefined, text: string): readonly Comm
 /** Captures a `#` comment in group 1. Also consumes escapes and quoted strings, so that a `#` inside them is skipped. */
 const hashComment = /\\[\s\S]|"(?:[^"\\]|\\[\s\S])*"|'[^']*'|(?:^|(?<=\s))(#[^\r\n]*)/gm;
 
-const comments: Readonly<Partial<Record<ManifestKind, RegExp>>> = {
+const commentPatterns: Readonly<Partial<Record<ManifestKind, RegExp>>> = {
   // Dockerfiles have no trailing comments.
   image: /^[ \t]*(#[^\r\n]*)/gm,
   flags: /"[^"\r\n]*"|'[^'\r\n]*'|(?:^|(?<=\s))((?:#|%%)[^\r\n]*)/gm,
 };
 
 /** The control characters that the YAML lexer inserts for a document start, the end of a flow collection, and an upcoming scalar. */
-const marks = ['\x02', '\x18', '\x1f'];
+const yamlLexerMarkers = ['\x02', '\x18', '\x1f'];
 
 function yamlComments(text: string): readonly Comment[] {
   const found: Comment[] = [];
   let at = 0;
   let isScalar = false;
   // If the file itself contains a marker character, swap it for another invalid character, so that it is not taken for the lexer's.
-  const lexed = marks.reduce((rest, mark) => rest.replaceAll(mark, '\x01'), text);
+  const lexed = yamlLexerMarkers.reduce((rest, mark) => rest.replaceAll(mark, '\x01'), text);
   for (const lexeme of new Lexer().lex(lexed)) {
-    if (marks.includes(lexeme)) {
+    if (yamlLexerMarkers.includes(lexeme)) {
       isScalar = lexeme === '\x1f';
       continue;
     }

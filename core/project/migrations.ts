@@ -1,7 +1,7 @@
 /** Detects when a deployment runs database migrations: at the start of every instance, or once per deploy. */
 
 import type { Place } from '../text/positions';
-import { isForTrial } from './manifests';
+import { isDevOrSamplePath } from './manifests';
 import type { TextFile } from './text-files';
 
 export interface MigrationsOfDeployment {
@@ -12,15 +12,16 @@ export interface MigrationsOfDeployment {
 }
 
 export function migrationsOf(texts: readonly TextFile[]): MigrationsOfDeployment {
-  const deployed = texts.filter(({ path }) => !isForTrial(path.replace(chart, '/')));
+  const deployed = texts.filter(({ path }) => !isDevOrSamplePath(path.replace(helmTemplatesDir, '/')));
   const telling = deployed.filter(({ kind, text }) => kind === 'fly' || /migrat/i.test(text));
   const scripts = telling.filter(({ kind }) => kind === 'script' || kind === 'shell');
   const atStart = deployed.flatMap(({ path, text, kind, facts }): readonly Place[] => {
-    if (kind === 'yaml' && /migrat/i.test(text)) return lines(path, text).filter(({ line }) => inOneLine.test(line));
+    if (kind === 'yaml' && /migrat/i.test(text))
+      return nonCommentLines(path, text).filter(({ line }) => migrateThenStartPattern.test(line));
     return facts.commands.flatMap(({ words, range }): readonly Place[] => {
-      if (inOneLine.test(words.join(' '))) return [{ path, range }];
+      if (migrateThenStartPattern.test(words.join(' '))) return [{ path, range }];
       const script = scripts.find((each) => words.some((word) => nameOf(word) === nameOf(each.path).replace(/\.eex$/, '')));
-      const first = script && lines(script.path, script.text).find(({ line }) => migrating.test(line));
+      const first = script && nonCommentLines(script.path, script.text).find(({ line }) => migrateCommandPattern.test(line));
       return first ? [first] : [];
     });
   });
@@ -33,16 +34,16 @@ export function migrationsOf(texts: readonly TextFile[]): MigrationsOfDeployment
 }
 
 /** Matches Helm's `templates/` folder, which holds real manifests despite its name. */
-const chart = /\/templates\/(?=[^/]+$)/;
+const helmTemplatesDir = /\/templates\/(?=[^/]+$)/;
 
 /** Matches a command that migrates and then starts the node, such as `bin/migrate && bin/server`. */
-const inOneLine = /\bbin\/[^\n]{0,200}migrat[^\n]{0,100}(?:&&|;)\s*(?:exec\s+)?\S*bin\/\S+/i;
-const migrating = /\bbin\/\S*\s+(?:eval|rpc|command)\b.*migrat|\bbin\/migrate\b|\becto\.migrate\b/i;
+const migrateThenStartPattern = /\bbin\/[^\n]{0,200}migrat[^\n]{0,100}(?:&&|;)\s*(?:exec\s+)?\S*bin\/\S+/i;
+const migrateCommandPattern = /\bbin\/\S*\s+(?:eval|rpc|command)\b.*migrat|\bbin\/migrate\b|\becto\.migrate\b/i;
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 /** Returns the lines that are neither blank nor comments, with their locations. */
-function lines(path: string, text: string): readonly (Place & { readonly line: string })[] {
+function nonCommentLines(path: string, text: string): readonly (Place & { readonly line: string })[] {
   return [...text.matchAll(/^[ \t]*([^\s#][^\r\n]{0,2000})/gm)].map((match) => {
     const [whole, line = ''] = match;
     const end = match.index + whole.length;

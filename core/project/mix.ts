@@ -119,7 +119,7 @@ function dependenciesOf(file: FileFacts, module: ModuleDef, project: FunctionDef
 /** Returns the value of the first `deps:` pair anywhere in the body of `project/0`. */
 const depsOf = (body: Expr): Expr | undefined => [...descendants(body)].flatMap((e) => keywordValue(e, 'deps') ?? [])[0];
 
-const options: ReadonlySet<string> = new Set(
+const dependencyOptionNames: ReadonlySet<string> = new Set(
   'app branch compile depth env git github hex in_umbrella manager only optional organization override path ref repo runtime sparse subdir submodules system_env tag targets warn_if_outdated'.split(
     ' ',
   ),
@@ -128,12 +128,12 @@ const options: ReadonlySet<string> = new Set(
 function dependencyOf(file: FileFacts, e: Tuple, name: Expr | undefined = e.items[0]): MixDependency | undefined {
   const [, second, third] = e.items;
   if (name?.kind !== 'atom' || !second || e.items.length > 3) return undefined;
-  const isOptions = (value: Value | undefined): boolean => entriesIn(value).some((entry) => options.has(entry.name));
+  const isOptions = (value: Value | undefined): boolean => entriesIn(value).some((entry) => dependencyOptionNames.has(entry.name));
   const [asked, given] = [evaluate(file, second), third && evaluate(file, third)];
   const requirement = textOf(asked.kind === 'text' ? asked : undefined);
   const isRequirement = requirement !== undefined && /^\s*(?:(?:~>|[<>]=?|[!=]=)\s*)?\d/.test(requirement);
   if (third ? !isOptions(given) && !isRequirement : !isRequirement && !isOptions(asked)) return undefined;
-  const only = onlyOf(given ?? asked);
+  const only = onlyEnvironmentsOf(given ?? asked);
   const sources = optionsOf(given ?? asked).flatMap((o) => ['path', 'git', 'github'].flatMap((key) => lookUp(o, key) ?? []));
   const [folder] = optionsOf(given ?? asked).flatMap((o) => lookUp(o, 'path') ?? []);
   const inside = environmentsAt(file, e);
@@ -160,7 +160,7 @@ function hasBranchWithoutPath(file: FileFacts, given: Expr): boolean {
     .some((value) => value.kind === 'text' || (value.kind === 'list' && !value.open && !lookUp(value, 'path')));
 }
 
-function onlyOf(given: Value): readonly string[] | undefined {
+function onlyEnvironmentsOf(given: Value): readonly string[] | undefined {
   const only = optionsOf(given).flatMap((o) => lookUp(o, 'only') ?? [])[0];
   if (!only) return undefined;
   const names = (only.kind === 'list' ? only.items : [only]).map((v) => (v.kind === 'atom' ? v.value : undefined));

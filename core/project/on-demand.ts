@@ -6,7 +6,7 @@ import { definitionOf, resultsOf } from '../analysis/values/data-flow';
 import { constantOf } from '../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, calledName, type Expr, keywordValue, tupleItems } from '../elixir/ir';
-import { functionsThat, takesOver } from '../libraries/functions';
+import { functionsWithEffect, restartsOnOtherNode } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 import { specPartsOf } from './children';
 
@@ -26,7 +26,7 @@ export interface StartedChild extends Place {
   readonly isTakenOver: boolean;
 }
 
-const starts = functionsThat('starts child').map((name) => `${name}/2`);
+const startChildFunctions = functionsWithEffect('starts child').map((name) => `${name}/2`);
 
 /** Returns the children that the project starts with `start_child`. */
 export const startedOnDemand = onceFor((code: Code): readonly StartedChild[] =>
@@ -39,12 +39,12 @@ export const startedOnDemand = onceFor((code: Code): readonly StartedChild[] =>
 );
 
 const startsIn = (file: FileFacts) =>
-  callsTo(file, starts).map((call) => {
+  callsTo(file, startChildFunctions).map((call) => {
     const spec = definitionOf(file, call.args[1] as Expr);
     const children = resultsOf(spec).flatMap((result) => childAt(file, call, result));
     return {
       by: functionAround(file, call),
-      isTakenOver: takesOver(call.module ?? ''),
+      isTakenOver: restartsOnOtherNode(call.module ?? ''),
       supervisor: constantOf(file, call.args[0]),
       children,
       parameter: parameterOf(file, spec),

@@ -7,7 +7,7 @@ import type { ProjectFacts } from './project';
 import { type Site, startsOf, usesOf } from './sites';
 
 /** Resolves a placeholder only if the project has exactly one match, since a command run on the wrong process would mislead. */
-export function ownNamesOf(project: ProjectFacts): Readonly<Record<string, string>> {
+export function resolvePlaceholderNames(project: ProjectFacts): Readonly<Record<string, string>> {
   const around = { project };
   const inProduction = <Item extends { readonly path: string }>(items: readonly Item[]) =>
     items.filter(({ path }) => roleOf(path) === 'production');

@@ -1,41 +1,42 @@
 /** Finds a project's distributed components (parts) with the detection patterns in `core/libraries`. Used by the review and by hovers. */
 
 import { roleOf } from '../analysis/sources/file-role';
-import { type Code, partsOf } from '../analysis/summaries/project-code';
+import { type Code, nameSegmentsOf } from '../analysis/summaries/project-code';
 import { isLocalLock } from '../analysis/values/lock-arguments';
 import { callsTo, collect, type FileFacts } from '../elixir/facts';
 import { type Expr, isAtom } from '../elixir/ir';
 import { libraryFunctionOf, splitName } from '../libraries/functions';
 import { declaredKinds } from '../libraries/kinds';
-import type { Condition, PartKind, Trace, When } from '../libraries/part';
+import type { AnyCondition, Condition, DetectionPattern, PartKind } from '../libraries/part';
 import { code } from '../text/markdown';
 import { contains } from '../text/positions';
 import { settingOf } from './config';
 import { isOnOneNode } from './single';
-import { type Around, constantsOf, type Given, gatherAround, type Site, siteOf, startsOf, usesOf } from './sites';
-import { type ClusterName, clusterNameOf, nameOfStart, registrars } from './usage/cluster-names';
+import { constantsOf, gatherInScope, type SearchScope, type Site, type SiteArgument, siteOf, startsOf, usesOf } from './sites';
+import { type ClusterName, clusterNameOf, nameOfStart, registerFunctions } from './usage/cluster-names';
 import { remotenessOf } from './usage/remote-targets';
 
 /** One occurrence of a distributed component, such as a registered name, a table, a state machine or a scheduler. */
 export interface Part extends Site {
   readonly kind: PartKind;
-  readonly trace: Trace;
+  readonly trace: DetectionPattern;
   /** The display name, with code in backticks. */
   readonly name: string;
 }
 
 /** Finds the parts of a kind and its variants. Skips tests and scripts, except for the current file. */
-export function findParts(kind: PartKind, around: Around): readonly Part[] {
+export function findParts(kind: PartKind, around: SearchScope): readonly Part[] {
   const parts: Part[] = [];
   for (const trace of kind.found ?? []) {
     if (trace.isFallback && parts.length > 0) continue;
     const [agreed, ...others] = new Set(trace.likeTheOthers ? parts.map((part) => part.kind) : []);
     for (const site of sitesOf(trace, around)) {
       if (roleOf(site.path) !== 'production' && site.path !== around.file?.path) continue;
-      if ((trace.when && !holds(trace.when, site, around)) || (trace.unless && holds(trace.unless, site, around))) continue;
-      const variant = agreed && others.length === 0 ? agreed : kind.variants?.find(({ when }) => holds(when, site, around));
+      if ((trace.when && !anyConditionHolds(trace.when, site, around)) || (trace.unless && anyConditionHolds(trace.unless, site, around)))
+        continue;
+      const variant = agreed && others.length === 0 ? agreed : kind.variants?.find(({ when }) => anyConditionHolds(when, site, around));
       const usual = trace.child || trace.registry ? '{name}' : '{module}';
-      const name = [trace.name ?? usual].flat().flatMap((template) => filled(template, site) ?? [])[0];
+      const name = [trace.name ?? usual].flat().flatMap((template) => fillTemplate(template, site) ?? [])[0];
       parts.push({ ...site, kind: variant ?? kind, trace, name: name ?? code(site.within) });
     }
   }
@@ -43,14 +44,14 @@ export function findParts(kind: PartKind, around: Around): readonly Part[] {
 }
 
 /** Expands `{0}`, `{name}` and `{module}` from the site. Returns undefined if any placeholder has no value. */
-export function filled(template: string, { given, within }: Site): string | undefined {
+export function fillTemplate(template: string, { given, within }: Site): string | undefined {
   const pieces = template
     .split(/\{(\w+)\}/)
     .map((piece, at) => (at % 2 === 0 ? piece : piece === 'module' ? code(within) : given[piece]?.shown));
   return pieces.includes(undefined) ? undefined : pieces.join('');
 }
 
-export function holds(when: When, site: Site, around: Around): boolean {
+export function anyConditionHolds(when: AnyCondition, site: Site, around: SearchScope): boolean {
   return [when].flat().some((condition) => {
     const constants = constantsFor(condition, site, around);
     const { is, isNot } = condition;
@@ -59,7 +60,7 @@ export function holds(when: When, site: Site, around: Around): boolean {
 }
 
 /** Returns the constants to compare with the condition's `is` and `isNot`, or undefined if its presence test fails. */
-function constantsFor(condition: Condition, site: Site, { project }: Around): readonly string[] | undefined {
+function constantsFor(condition: Condition, site: Site, { project }: SearchScope): readonly string[] | undefined {
   if ('given' in condition) return site.given[condition.given]?.constants;
   if (!project) return undefined;
   const { config, code, children } = project;
@@ -86,15 +87,15 @@ export function definerOf(defined: string, code: Code): string | undefined {
   return functions.find(({ path, name, arity }) => `${name}/${arity}` === defined && roleOf(path) === 'production')?.module;
 }
 
-function sitesOf({ child, use, registry, calls = [], toOtherNode }: Trace, around: Around): readonly Site[] {
+function sitesOf({ child, use, registry, calls = [], toOtherNode }: DetectionPattern, around: SearchScope): readonly Site[] {
   if (child) return childrenOf(child, around);
   if (use) return usesOf(use, around);
   if (registry) return namesOf(registry, around);
-  if (toOtherNode) return gatherAround(around, [/node|Node|:["']?\w+@/, /GenServer|:gen_|send|Agent|Task/], remoteMessagesIn);
+  if (toOtherNode) return gatherInScope(around, [/node|Node|:["']?\w+@/, /GenServer|:gen_|send|Agent|Task/], remoteMessagesIn);
   return calls.flatMap((mfa) => callsOf(mfa, around));
 }
 
-function childrenOf(module: string, around: Around): readonly Site[] {
+function childrenOf(module: string, around: SearchScope): readonly Site[] {
   const children = around.project?.children.get(module) ?? [];
   const isChild = (start: Site) => children.some(({ path, range }) => start.path === path && contains(range, start.range));
   const starts = startsOf(module, around).filter((start) => !start.mayBeData || isChild(start));
@@ -102,23 +103,27 @@ function childrenOf(module: string, around: Around): readonly Site[] {
   return [...starts, ...bare.map((place) => ({ ...place, what: module, within: module, given: {} }))];
 }
 
-function callsOf(mfa: string, around: Around) {
+function callsOf(mfa: string, around: SearchScope) {
   const [name = '', count] = mfa.split('/');
-  return gatherAround(around, partsOf(name), callSitesIn).filter(({ what, arity }) => what === name && arity === Number(count ?? arity));
+  return gatherInScope(around, nameSegmentsOf(name), callSitesIn).filter(
+    ({ what, arity }) => what === name && arity === Number(count ?? arity),
+  );
 }
 
-const traced = [...new Set([...registrars, ...declaredKinds.flatMap(({ found = [] }) => found.flatMap(({ calls = [] }) => calls))])];
+const detectedFunctions = [
+  ...new Set([...registerFunctions, ...declaredKinds.flatMap(({ found = [] }) => found.flatMap(({ calls = [] }) => calls))]),
+];
 
 const callSitesIn = (file: FileFacts) =>
-  callsTo(file, traced)
+  callsTo(file, detectedFunctions)
     .filter((call) => !isLocalLock(file, call))
     .map(({ module, name, callee, args }) => ({ ...siteOf(file, `${module}.${name}`, callee, args), arity: args.length }));
 
 /** The names that processes are started with or registered under. */
-function namesOf(registry: string, around: Around): readonly Site[] {
-  const calls = registrars.filter((full) => splitName(full).module === registry).flatMap((full) => callsOf(full, around));
-  const started = gatherAround(around, partsOf(registry), givenNamesIn).filter(({ what }) => what === registry);
-  const named = (site: Site, name: Given | undefined) => (name ? { ...site, given: { ...site.given, name } } : []);
+function namesOf(registry: string, around: SearchScope): readonly Site[] {
+  const calls = registerFunctions.filter((full) => splitName(full).module === registry).flatMap((full) => callsOf(full, around));
+  const started = gatherInScope(around, nameSegmentsOf(registry), givenNamesIn).filter(({ what }) => what === registry);
+  const named = (site: Site, name: SiteArgument | undefined) => (name ? { ...site, given: { ...site.given, name } } : []);
   return [
     ...started.flatMap((site) => named(site, site.given[0])),
     ...calls.flatMap((site) => {
@@ -141,10 +146,11 @@ function nameGivenBy(file: FileFacts, e: Expr): ClusterName | undefined {
     : nameOfStart(file, e);
 }
 
-const addressed = /^(?:(?:GenServer|:gen_server|:gen_statem)\.(?:call|cast)|(?:Kernel|Process)\.send|(?:Agent|Task\.Supervisor)\.\w+)$/;
+const messagingFunctionPattern =
+  /^(?:(?:GenServer|:gen_server|:gen_statem)\.(?:call|cast)|(?:Kernel|Process)\.send|(?:Agent|Task\.Supervisor)\.\w+)$/;
 
 const remoteMessagesIn = (file: FileFacts): readonly Site[] =>
   [...file.calls]
-    .flatMap(([name, calls]) => (addressed.test(name) ? calls : []))
+    .flatMap(([name, calls]) => (messagingFunctionPattern.test(name) ? calls : []))
     .filter(({ args: [target] }) => target && !clusterNameOf(file, target) && remotenessOf(file, target) === 'node')
     .map(({ name, callee }) => siteOf(file, name, callee, []));

@@ -4,21 +4,21 @@
  */
 
 import { type CallSite, callersOfFunction, callSitesInFunction, placeOf, stepAt } from '../analysis/calls/call-graph';
-import { byUse, everyWay, waysTo } from '../analysis/solver/ways';
+import { callPathsTo, everyCallPath, sameFileUses } from '../analysis/solver/call-paths';
 import { lastPart } from '../analysis/sources/project-sources';
 import { type Code, onceInCode } from '../analysis/summaries/project-code';
 import type { Summary } from '../analysis/summaries/summary';
 import { textOf } from '../analysis/values/evaluation/value';
 import { collect, exprsAt, type FileFacts, firstFound, fullNameOf, functionsIn } from '../elixir/facts';
 import { calledName, children } from '../elixir/ir';
-import { apart, OutOfSteps } from '../elixir/step-budget';
+import { OutOfSteps, withSeparateBudget } from '../elixir/step-budget';
 import { knownBehaviours } from '../libraries/functions';
 import { contains, type Place } from '../text/positions';
-import { type Comparison, isEnvironment, passes, type Setting, testAt, testsOfFunction } from './branch-tests';
+import { branchTestAt, type Comparison, evaluateBranchTest, isEnvironment, type Setting, testsOfFunction } from './branch-tests';
 import { childrenIn } from './children';
-import { leftOutBy } from './compiled-paths';
+import { findProductionExclusion } from './compiled-paths';
 import { isUnconditional } from './config';
-import { bitOf, environmentsOfPath, isAmong } from './environment';
+import { environmentBit, environmentsOfPath, isEnvironmentListed } from './environment';
 import type { ConfigEntry, ProjectFacts } from './project';
 
 /** The reason why code is excluded from production, located at the responsible branch or `mix.exs` option. */
@@ -28,11 +28,11 @@ export interface Exclusion extends Place {
 
 /** Returns why the code at `place` does not run in production, or undefined if it may. Without a project, `code` covers a single file. */
 export function exclusionOf(code: Code, project: ProjectFacts | undefined, place: Place): Exclusion | undefined {
-  const mix = project && leftOutBy(code, project.apps, place.path);
+  const mix = project && findProductionExclusion(code, project.apps, place.path);
   if (mix) return { why: 'Not compiled for production.', path: mix.path, range: mix.range };
   try {
-    const isForProduction = environmentsOfPath(place.path) & bitOf('prod') || !place.path.includes('config/');
-    const branch = isForProduction ? apart(() => branchOnEveryWay(code, project, place)) : place;
+    const isForProduction = environmentsOfPath(place.path) & environmentBit('prod') || !place.path.includes('config/');
+    const branch = isForProduction ? withSeparateBudget(() => findExcludingBranch(code, project, place)) : place;
     return branch && { why: 'Only in development or tests.', path: branch.path, range: branch.range };
   } catch (error) {
     if (error instanceof OutOfSteps) return undefined;
@@ -50,14 +50,14 @@ interface Site extends Place {
  * Returns a non-production branch that encloses `place`, or one of those that guard every path that calls it or starts its process. Code is
  * not excluded merely for having no callers.
  */
-function branchOnEveryWay(code: Code, project: ProjectFacts | undefined, place: Place): Place | undefined {
+function findExcludingBranch(code: Code, project: ProjectFacts | undefined, place: Place): Place | undefined {
   const own = code.gatherIn(place.path, clausesIn).find(({ range }) => contains(range, place.range));
   const fn = own && code.functionsNamed(own.name).find(({ arity }) => arity === own.arity);
-  const branchAt = (site: Site) => ('supervisor' in site ? branchOfChild : branchAround)(code, project, site);
+  const branchAt = (site: Site) => ('supervisor' in site ? devOnlyBranchOfChild : devOnlyBranchAround)(code, project, site);
   // Other files are read only if one of them may switch this module off.
   const isSwitched = (module: string): boolean =>
-    code.gather([lastPart(module), readsEnvironment], branchesIn).some((branch) => isOff(code, project, branch)) ||
-    (project !== undefined && hasChildOff(project));
+    code.gather([lastPart(module), readsEnvironment], branchesIn).some((branch) => isDevOnlyBranch(code, project, branch)) ||
+    (project !== undefined && hasDevOnlyChild(project));
   const callers = ({ function: callee, supervisor }: Site): readonly Site[] => {
     if (callee?.isPrivate) return callee.name === '' ? [] : callersOfFunction(code, callee).map(siteOf);
     if (!project || project.package || !fn || !isSwitched(fn.module)) return [];
@@ -67,7 +67,7 @@ function branchOnEveryWay(code: Code, project: ProjectFacts | undefined, place: 
     const isEntry = callee.behaviour !== undefined || code.isNamedAsValue(callee.module, callee.name);
     return isEntry ? [] : callersOfFunction(code, callee).map(siteOf);
   };
-  const { found } = everyWay<Site>(
+  const { found } = everyCallPath<Site>(
     { path: place.path, range: place.range, function: fn },
     { callers, key: (site) => site.function ?? site.supervisor, stopAt: (site) => branchAt(site) && true, limits: { functions: 20 } },
   );
@@ -92,38 +92,38 @@ function startsOf({ code, children: listed }: ProjectFacts, module: string): rea
   return [...places, ...calls.map(siteOf)];
 }
 
-const childrenOff = onceInCode<'any', boolean>();
+const devOnlyChildCache = onceInCode<'any', boolean>();
 
-const hasChildOff = (project: ProjectFacts): boolean =>
-  childrenOff(project.code, 'any', () =>
-    [...project.children.values()].flat().some((child) => branchOfChild(project.code, project, child)),
+const hasDevOnlyChild = (project: ProjectFacts): boolean =>
+  devOnlyChildCache(project.code, 'any', () =>
+    [...project.children.values()].flat().some((child) => devOnlyBranchOfChild(project.code, project, child)),
   );
 
 /**
  * Returns a non-production branch if one guards every path from the child spec, through variables and private functions, to its supervisor.
  */
-function branchOfChild(code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined {
-  const ways = code.gatherIn(path, waysOfChildren).filter(({ start }) => start === range.start);
-  const branches = ways.map(({ uses }) => firstFound(uses, (use) => branchAround(code, project, { path, range: use })));
+function devOnlyBranchOfChild(code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined {
+  const ways = code.gatherIn(path, childUsePathsIn).filter(({ start }) => start === range.start);
+  const branches = ways.map(({ uses }) => firstFound(uses, (use) => devOnlyBranchAround(code, project, { path, range: use })));
   return branches.includes(undefined) ? undefined : branches[0];
 }
 
-const waysOfChildren = (file: FileFacts) =>
+const childUsePathsIn = (file: FileFacts) =>
   childrenIn(file).flatMap(({ range }) =>
-    [...waysTo(exprsAt(file, range).slice(-1), { ...byUse(file), limits: { hops: 4 } })].flatMap(({ path, end }) =>
+    [...callPathsTo(exprsAt(file, range).slice(-1), { ...sameFileUses(file), limits: { hops: 4 } })].flatMap(({ path, end }) =>
       end ? { start: range.start, uses: path.map((use) => use.range) } : [],
     ),
   );
 
-const branchAround = (code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined =>
-  code.gatherIn(path, branchesIn).find((branch) => contains(branch.range, range) && isOff(code, project, branch));
+const devOnlyBranchAround = (code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined =>
+  code.gatherIn(path, branchesIn).find((branch) => contains(branch.range, range) && isDevOnlyBranch(code, project, branch));
 
 const readsEnvironment = /Mix\.env|MIX_ENV|_env\b/;
 
 /** The branches and function clauses that the environment or a setting selects. */
 function branchesIn(file: FileFacts) {
   if (!readsEnvironment.test(file.text)) return [];
-  const branches = collect(file.exprs, (e) => children(e).map((child) => [child, testAt(file, e, child)] as const));
+  const branches = collect(file.exprs, (e) => children(e).map((child) => [child, branchTestAt(file, e, child)] as const));
   const clauses = functionsIn(file).flatMap((def) => [...testsOfFunction(file, def)]);
   return [...branches, ...clauses].flatMap(([{ range }, test]) => (test ? { path: file.path, range, test } : []));
 }
@@ -132,10 +132,10 @@ function branchesIn(file: FileFacts) {
  * Whether the branch is off in production but may run in dev or test. A branch that is off everywhere may be a feature that is not enabled
  * yet.
  */
-function isOff(code: Code, project: ProjectFacts | undefined, { test }: ReturnType<typeof branchesIn>[number]): boolean {
+function isDevOnlyBranch(code: Code, project: ProjectFacts | undefined, { test }: ReturnType<typeof branchesIn>[number]): boolean {
   const passesWith = (environment: string): boolean | undefined =>
-    passes(test, ({ subject, among }: Comparison) => {
-      if (subject === 'environment') return isAmong(environment, among);
+    evaluateBranchTest(test, ({ subject, among }: Comparison) => {
+      if (subject === 'environment') return isEnvironmentListed(environment, among);
       // A library's settings are unknown, because its users supply their own config.
       const values = project && !project.package ? valuesOf(project.config, subject, environment) : [undefined];
       const [first, ...others] = values.map((value) => (value === undefined ? undefined : among.includes(value)));
@@ -171,6 +171,6 @@ function valueIn({ value, evaluated }: ConfigEntry, environment: string): string
   if (value.kind !== 'binary' || !/^[=!]=$/.test(value.operator)) return isEnvironment(evaluated) ? environment : textOf(evaluated);
   const { left, right, operator } = value;
   const isRead = left.kind === 'call' && (left.name === 'config_env' || calledName(left) === 'Mix.env');
-  const isEqual = isRead && right.kind === 'atom' ? isAmong(environment, [right.value]) : undefined;
+  const isEqual = isRead && right.kind === 'atom' ? isEnvironmentListed(environment, [right.value]) : undefined;
   return isEqual === undefined ? undefined : String(isEqual === (operator === '=='));
 }

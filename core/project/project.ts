@@ -145,7 +145,11 @@ export function versionOf(project: Pick<ProjectFacts, 'dependencies'> | undefine
 }
 
 /** Whether the project's version of a dependency is older; undefined where it is not known. */
-export function isBefore(project: Pick<ProjectFacts, 'dependencies'> | undefined, name: string, version: string): boolean | undefined {
+export function isDependencyOlderThan(
+  project: Pick<ProjectFacts, 'dependencies'> | undefined,
+  name: string,
+  version: string,
+): boolean | undefined {
   const known = versionOf(project, name);
   return known === undefined ? undefined : compareVersions(known, version) < 0;
 }

@@ -2,10 +2,10 @@
 import type { Place } from '../text/positions';
 import type { Launch } from './formation/launch';
 import { isOneOff } from './formation/problem';
-import { isForTrial, isManifest } from './manifests';
+import { isDevOrSamplePath, isManifest } from './manifests';
 import type { OwnContainer } from './platforms/containers';
-import { at, textAt, textsAt } from './platforms/documents';
-import { type Argv, isStoppedByHook, type Override, overridesOf } from './platforms/lifecycle';
+import { nodeAtPath, textAt, textsAt } from './platforms/documents';
+import { type Argv, type CommandOverride, isStoppedByHook, overridesOf } from './platforms/lifecycle';
 import { literalOf } from './platforms/values';
 import { environmentIn } from './platforms/workload';
 import type { TextFile } from './text-files';
@@ -28,7 +28,7 @@ export function isProductionNode(container: OwnContainer): boolean {
   return (
     isSure ||
     isBuiltHere === true ||
-    at(service, 'stop_grace_period') !== undefined ||
+    nodeAtPath(service, 'stop_grace_period') !== undefined ||
     /^(?:always|unless-stopped)$/.test(textAt(service, 'restart') ?? '')
   );
 }
@@ -37,27 +37,27 @@ export function isProductionNode(container: OwnContainer): boolean {
 export function lostSignals(files: readonly TextFile[], launches: readonly Launch[] = []): readonly LostSignal[] {
   const runs = launches.flatMap(({ container, image }) =>
     (container ? overridesOf(container, files) : []).map((override) => {
-      const { lost, starts } = outcomeOf(files, image, commandsOf(image, override));
+      const { lost, starts } = traceSignalDelivery(files, image, commandsOf(image, override));
       const isHeard = container !== undefined && isStoppedByHook(container);
       return { image, lost: isHeard ? undefined : lost, counts: starts || (container !== undefined && isProductionNode(container)) };
     }),
   );
   const ofImages = files.flatMap((image) => {
-    if (image.kind !== 'image' || isForTrial(image.path) || isOfAnotherLanguage(image.text)) return [];
-    const { lost } = outcomeOf(files, image, commandsOf(image));
+    if (image.kind !== 'image' || isDevOrSamplePath(image.path) || isOfAnotherLanguage(image.text)) return [];
+    const { lost } = traceSignalDelivery(files, image, commandsOf(image));
     const own = runs.filter((run) => run.image === image && run.counts);
-    return lost && (own.length === 0 || own.some((run) => run.lost && causeOf(run.lost) === causeOf(lost))) ? lost : [];
+    return lost && (own.length === 0 || own.some((run) => run.lost && causeKeyOf(run.lost) === causeKeyOf(lost))) ? lost : [];
   });
   const causes = new Map<string, LostSignal>();
-  for (const lost of runs.flatMap((run) => run.lost ?? []).reverse()) if (isManifest(lost.path)) causes.set(causeOf(lost), lost);
-  for (const lost of ofImages) causes.delete(causeOf(lost));
+  for (const lost of runs.flatMap((run) => run.lost ?? []).reverse()) if (isManifest(lost.path)) causes.set(causeKeyOf(lost), lost);
+  for (const lost of ofImages) causes.delete(causeKeyOf(lost));
   return [...ofImages, ...causes.values()].filter(({ path }) => isManifest(path));
 }
 
-const causeOf = (lost: LostSignal): string => lost.programs.map((each = lost) => `${each.path} ${each.range.start}`).join();
+const causeKeyOf = (lost: LostSignal): string => lost.programs.map((each = lost) => `${each.path} ${each.range.start}`).join();
 
 /** The entry point and its arguments. */
-function commandsOf(image: TextFile | undefined, override?: Override): readonly Argv[] {
+function commandsOf(image: TextFile | undefined, override?: CommandOverride): readonly Argv[] {
   const ofImage = (isEntrypoint: true | undefined): Argv | undefined => {
     const command = image?.facts.commands.find((each) => each.isEntrypoint === isEntrypoint);
     return image && command && { words: command.words, place: { path: image.path, range: command.range } };
@@ -76,7 +76,7 @@ function commandsOf(image: TextFile | undefined, override?: Override): readonly 
 /**
  * Follows the commands through shells and scripts. `starts` is whether they start a release, and `lost` is set if a shell swallows SIGTERM.
  */
-function outcomeOf(
+function traceSignalDelivery(
   files: readonly TextFile[],
   image: TextFile | undefined,
   commands: readonly Argv[],
@@ -97,11 +97,13 @@ function outcomeOf(
     const called = line === undefined ? words : last.trim().split(/\s+/);
     const ends = lastLinesOf(scripts, called);
     const lines = [called.join(' '), ...(ends.some(runsArguments) ? [called.slice(1).join(' ')] : []), ...ends.map((end) => end.line)];
-    const starts = lines.some((command) => isStart(command.replace(/\bexec\s+/, '')));
-    const end = ends.find((each) => programOf(each.line) !== 'exec' && (isStart(each.line) || runsArguments(each) || each.runsScript));
+    const starts = lines.some((command) => isReleaseStart(command.replace(/\bexec\s+/, '')));
+    const end = ends.find(
+      (each) => programOf(each.line) !== 'exec' && (isReleaseStart(each.line) || runsArguments(each) || each.runsScript),
+    );
     waiting ??= end && { ...place, script: { path: end.path, range: end.range } };
-    const shellWaits = line !== undefined && starts && programOf(last) !== 'exec' && staysParent(image, words, parts.length > 1);
-    const below = ends.flatMap((each) => waitingAt(scripts, each));
+    const shellWaits = line !== undefined && starts && programOf(last) !== 'exec' && shellStaysParent(image, words, parts.length > 1);
+    const below = ends.flatMap((each) => programsNeedingExec(scripts, each));
     if (shellWaits || (starts && waiting)) {
       const programs = [...before, ...(shellWaits ? [programIn(files, place, last)] : []), ...below];
       return { starts, lost: { ...place, ...waiting, ...((shellWaits || end) && place), programs } };
@@ -110,7 +112,7 @@ function outcomeOf(
     // Stop here: neither `sh -c` nor a script that starts the release executes the remaining arguments.
     if (starts || line !== undefined) return { starts };
   }
-  return { starts: isStart(commands.flatMap(({ words }) => words).join(' ')) };
+  return { starts: isReleaseStart(commands.flatMap(({ words }) => words).join(' ')) };
 }
 
 interface LastLine extends Place {
@@ -132,12 +134,12 @@ function lastLinesOf(scripts: readonly TextFile[], words: readonly string[]): re
 const runsArguments = ({ line }: LastLine): boolean => /^(?:(?:gosu|su-exec)\s+\S+\s+)?"?\$\{?[@*]\}?"?\s*$/.test(withoutVariables(line));
 
 /** The program that needs an `exec` for a signal to get through the last line of a script. Undefined where `exec` is not enough. */
-function waitingAt(scripts: readonly TextFile[], end: LastLine): readonly (Place | undefined)[] {
+function programsNeedingExec(scripts: readonly TextFile[], end: LastLine): readonly (Place | undefined)[] {
   const command = withoutVariables(end.line).replace(/^exec\s+/, '');
   // `su` stays the parent, and kills its child two seconds after a signal.
   if (/^(?:su|runuser)\s/.test(command)) return [undefined];
   if (programOf(end.line) === 'exec') return [];
-  const isPlain = isStart(command) || runsArguments(end) || end.runsScript || /^\S+\s+(?:start|foreground)\s*$/.test(command);
+  const isPlain = isReleaseStart(command) || runsArguments(end) || end.runsScript || /^\S+\s+(?:start|foreground)\s*$/.test(command);
   if (isPlain) return [programIn(scripts, end, end.line)];
   const lines = scripts.find(({ path }) => path === end.path)?.text.split('\n') ?? [];
   return /^(?:fi|esac)\b/.test(command) && lines.some((line) => /\bexec\b/.test(line.split('#')[0] ?? '')) ? [] : [undefined];
@@ -153,7 +155,7 @@ function shellLineOf([shell = '', ...rest]: readonly string[]): string | undefin
  * Whether the shell remains the parent of its last command. Bash and Alpine's `sh` exec that command implicitly. Debian's and Ubuntu's `sh`
  * does not, even if it is the only one.
  */
-function staysParent(image: TextFile | undefined, [shell = '']: readonly string[], isList: boolean): boolean {
+function shellStaysParent(image: TextFile | undefined, [shell = '']: readonly string[], isList: boolean): boolean {
   const base = image?.facts.base ?? '';
   if (!image || !/^(?:da)?sh$/.test(nameOf(shell)) || /alpine|busybox/i.test(base)) return false;
   const isDebian = /debian|ubuntu|buster|bullseye|bookworm|trixie|(?:^|library\/)(?:elixir|erlang)(?::[^$]*)?$/i.test(base);
@@ -171,7 +173,7 @@ const withoutVariables = (command: string): string => command.replace(/^\s*(?:[A
 const programOf = (command: string): string => withoutVariables(command).split(/\s/, 1)[0] ?? '';
 
 /** Whether a command starts a release in the foreground, without `exec`. `bin/server` of `mix phx.gen.release` runs `./app start`. */
-function isStart(command: string): boolean {
+function isReleaseStart(command: string): boolean {
   const start = /^(?:(?:\S*bin\/\S+|"?(?:\.|\$\{?\w+\}?"?)\/\w+"?)\s+(?:start|foreground)\b[^&|]*|\S*bin\/server"?\s*)$/;
   return command.length < 2000 && start.test(withoutVariables(command));
 }

@@ -1,12 +1,12 @@
 /** Children that only one node of the cluster runs. */
 
-import { onOneNode } from '../analysis/processes/instances';
+import { singletonStarters } from '../analysis/processes/instances';
 import type { Place } from '../text/positions';
 import { contains } from '../text/positions';
 import type { ProjectFacts } from './project';
 
 /** Whether the child spec is nested in a singleton wrapper, such as `{Highlander, child}`. */
 export function isOnOneNode(project: ProjectFacts, { path, range }: Place): boolean {
-  const around = onOneNode.flatMap((name) => project.children.get(name) ?? []);
+  const around = singletonStarters.flatMap((name) => project.children.get(name) ?? []);
   return around.some((outer) => outer.path === path && contains(outer.range, range));
 }

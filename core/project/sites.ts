@@ -2,7 +2,7 @@
 
 import { visibleNodesBehind } from '../analysis/nodes/visible-nodes';
 import { type Derive, sourceOf } from '../analysis/sources/project-sources';
-import { type Find, partsOf, type Words } from '../analysis/summaries/project-code';
+import { type Find, nameSegmentsOf, type Words } from '../analysis/summaries/project-code';
 import { branchEndsOf, definitionOf, definitionsOf } from '../analysis/values/data-flow';
 import { optionsIn } from '../analysis/values/evaluation/evaluate';
 import { originsOf } from '../analysis/values/origins';
@@ -50,7 +50,7 @@ export const startsIn = onceFor((file: FileFacts): readonly Start[] =>
 );
 
 /** An argument or option, as plain data. The place of an option includes its key. */
-export interface Given extends Place {
+export interface SiteArgument extends Place {
   /**
    * A short display form, with code in backticks. Context-dependent expressions, such as variables, include their module to stay distinct.
    */
@@ -68,7 +68,7 @@ export interface Site extends Place {
   /** The enclosing module, or the file path if there is none. */
   readonly within: string;
   /** Arguments by their index, options by their key. */
-  readonly given: Readonly<Record<string, Given>>;
+  readonly given: Readonly<Record<string, SiteArgument>>;
   /** Whether `given` has every option that the process runs with, from its start or from `init` in its callback module. */
   readonly hasAllOptions?: boolean;
 }
@@ -76,12 +76,12 @@ export interface Site extends Place {
 export function siteOf(file: FileFacts, what: string, range: Range, args: readonly Expr[], options = args.at(-1)): Site {
   const { path } = file;
   const within = file.modules.filter((module) => contains(module.range, range)).at(-1)?.name || path;
-  const givenOf = (e: Expr): Given => {
+  const givenOf = (e: Expr): SiteArgument => {
     const pair = parentOf(file, e);
     return {
       path,
       range: pair?.kind === 'pair' ? pair.range : e.range,
-      shown: shown(file, e, within),
+      shown: displayNameOf(file, e, within),
       constants: [
         ...constantsOf(definitionOf(file, e)),
         ...(areSeveralNodes(file, e) ? ['several nodes'] : []),
@@ -100,7 +100,7 @@ function optionalKeysOf(file: FileFacts, e: Expr): readonly string[] {
   return ends.length < 2 ? [] : ends.flatMap(pairsOf).flatMap(({ key }) => (key.kind === 'atom' ? `${key.value}:` : []));
 }
 
-function shown(file: FileFacts, e: Expr, within: string): string {
+function displayNameOf(file: FileFacts, e: Expr, within: string): string {
   const value = e.kind === 'attribute' ? definitionOf(file, e) : e;
   if (value.kind === 'alias') return code(value.name);
   const text = textOf(file, value.range).replace(/\s+/g, ' ');
@@ -175,15 +175,15 @@ const useSitesIn = (file: FileFacts): readonly Site[] =>
   );
 
 /** Returns the modules that name this module in `use` or `@behaviour`. */
-export const usesOf = (module: string, around: Around): readonly Site[] =>
-  gatherAround(around, partsOf(module), useSitesIn).filter(({ what }) => what === module);
+export const usesOf = (module: string, around: SearchScope): readonly Site[] =>
+  gatherInScope(around, nameSegmentsOf(module), useSitesIn).filter(({ what }) => what === module);
 
 /**
  * Returns the places that start the module. Each callback module that uses it counts once, with its own options overridden by those passed
  * when it is started.
  */
-export function startsOf(module: string, around: Around): readonly StartSite[] {
-  const written = (of: string) => gatherAround(around, partsOf(of), startSitesIn).filter(({ what }) => what === of);
+export function startsOf(module: string, around: SearchScope): readonly StartSite[] {
+  const written = (of: string) => gatherInScope(around, nameSegmentsOf(of), startSitesIn).filter(({ what }) => what === of);
   const [starts, users] = [written(module), usesOf(module, around)];
   const merged = users.map((user): StartSite => {
     const own = starts.filter(({ callback }) => callback === user.within);
@@ -199,13 +199,13 @@ export function startsOf(module: string, around: Around): readonly StartSite[] {
 }
 
 /** The scope of a search: a project, the current file, or both. */
-export interface Around {
+export interface SearchScope {
   readonly project: ProjectFacts | undefined;
   readonly file?: FileFacts;
 }
 
 /** Like `code.gather`, but uses the current `file` instead of the project's possibly stale copy. */
-export function gatherAround<Item extends Place>({ project, file }: Around, words: Words, find: Find<Item>): readonly Item[] {
+export function gatherInScope<Item extends Place>({ project, file }: SearchScope, words: Words, find: Find<Item>): readonly Item[] {
   const others = project?.code.gather(words, find).filter(({ path }) => path !== file?.path) ?? [];
   if (!file) return others;
   // Bypass the source's cache if `file` is a copy with wrapper calls expanded, which can have more matches.

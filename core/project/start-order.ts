@@ -6,25 +6,27 @@ import { branchEndsOf, clausesCalledBy, definitionOf, definitionsOf } from '../a
 import { constantOf, optionsIn } from '../analysis/values/evaluation/evaluate';
 import { collect, type FileFacts, fullNameOf, functionsIn, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, calledName, descendants, type Expr, keywordValue, stringValue, tupleItems } from '../elixir/ir';
-import { step } from '../elixir/step-budget';
+import { countSteps } from '../elixir/step-budget';
 import { splitName } from '../libraries/functions';
-import { supervising } from './children';
-import { bitOf, environmentsAt } from './environment';
+import { childListFunctions } from './children';
+import { environmentBit, environmentsAt } from './environment';
 
 /** Maps each child spec to those that may start after it. Specs in mutually exclusive branches are not ordered. */
-export interface Order {
+export interface StartOrder {
   readonly later: ReadonlyMap<Expr, ReadonlySet<Expr>>;
   /** The specs that only some branches include. */
   readonly optional: ReadonlySet<Expr>;
 }
 
-export interface ChildList extends Order {
+export interface ChildList extends StartOrder {
   /** The child list expression passed to the supervisor. */
   readonly root: Expr;
 }
 
 export const childListsIn = onceFor((file: FileFacts): readonly ChildList[] =>
-  collect(supervising, (name) => file.calls.get(name) ?? []).flatMap(({ args: [root] }) => (root ? { root, ...orderOf(file, root) } : [])),
+  collect(childListFunctions, (name) => file.calls.get(name) ?? []).flatMap(({ args: [root] }) =>
+    root ? { root, ...orderOf(file, root) } : [],
+  ),
 );
 
 /** A stack frame for evaluating a helper call, used to resolve its parameters to the call's arguments. */
@@ -32,34 +34,34 @@ interface Frame {
   readonly call?: Call;
   readonly outer?: Frame;
   readonly depth: number;
-  readonly known: Map<Expr, Order>;
+  readonly known: Map<Expr, StartOrder>;
 }
 
-const empty: Order = { later: new Map(), optional: new Set() };
+const emptyOrder: StartOrder = { later: new Map(), optional: new Set() };
 
 /** Returns the start order of a child list expression in production. */
-export function orderOf(file: FileFacts, e: Expr, frame: Frame = { depth: 0, known: new Map() }): Order {
+export function orderOf(file: FileFacts, e: Expr, frame: Frame = { depth: 0, known: new Map() }): StartOrder {
   const known = frame.known.get(e);
   if (known) return known;
-  step();
-  frame.known.set(e, empty);
-  const order = environmentsAt(file, e) & bitOf('prod') ? findOrder(file, e, frame) : empty;
+  countSteps();
+  frame.known.set(e, emptyOrder);
+  const order = environmentsAt(file, e) & environmentBit('prod') ? findOrder(file, e, frame) : emptyOrder;
   frame.known.set(e, order);
   return order;
 }
 
-function findOrder(file: FileFacts, e: Expr, frame: Frame): Order {
-  const of = (part: Expr): Order => orderOf(file, part, frame);
+function findOrder(file: FileFacts, e: Expr, frame: Frame): StartOrder {
+  const of = (part: Expr): StartOrder => orderOf(file, part, frame);
   const ends = branchEndsOf(e);
-  if (ends) return oneOf([...ends.map(of), ...(e.kind === 'if' && !e.alternative ? [empty] : [])]);
+  if (ends) return oneOf([...ends.map(of), ...(e.kind === 'if' && !e.alternative ? [emptyOrder] : [])]);
   switch (e.kind) {
     case 'list':
-      return joined([...e.items, ...(e.tail ? [e.tail] : [])].map(of));
+      return concatOrders([...e.items, ...(e.tail ? [e.tail] : [])].map(of));
     case 'binary':
-      if (e.operator === '++') return joined([of(e.left), of(e.right)]);
-      return e.operator === '--' ? of(e.left) : oneOf([/^(?:&&|and)$/.test(e.operator) ? empty : of(e.left), of(e.right)]);
+      if (e.operator === '++') return concatOrders([of(e.left), of(e.right)]);
+      return e.operator === '--' ? of(e.left) : oneOf([/^(?:&&|and)$/.test(e.operator) ? emptyOrder : of(e.left), of(e.right)]);
     case 'for':
-      return oneOf([of(e.body), empty]);
+      return oneOf([of(e.body), emptyOrder]);
     case 'variable':
     case 'attribute': {
       const given = frame.call?.args[parameterOf(file, e) ?? -1];
@@ -70,34 +72,34 @@ function findOrder(file: FileFacts, e: Expr, frame: Frame): Order {
     case 'alias':
     case 'tuple':
     case 'map':
-      return single(e);
+      return singleChildOrder(e);
     default:
-      return empty;
+      return emptyOrder;
   }
 }
 
-function orderOfCall(file: FileFacts, call: Call, frame: Frame): Order {
-  const args = (): Order[] => call.args.map((arg) => orderOf(file, arg, frame));
+function orderOfCall(file: FileFacts, call: Call, frame: Frame): StartOrder {
+  const args = (): StartOrder[] => call.args.map((arg) => orderOf(file, arg, frame));
   const clauses = clausesCalledBy(file, call);
   if (clauses.length > 0) {
-    if (frame.depth > 5) return empty;
+    if (frame.depth > 5) return emptyOrder;
     const inner: Frame = { call, outer: frame, depth: frame.depth + 1, known: new Map() };
     const isForTrial = (pattern: Expr): boolean =>
       /^(?:test|dev)$/.test((pattern.kind === 'atom' ? pattern.value : stringValue(pattern)) ?? '');
     return oneOf(clauses.filter(({ patterns }) => !patterns.some(isForTrial)).map(({ body }) => orderOf(file, body, inner)));
   }
   const name = calledName(call);
-  if (/^(?:Enum\.concat|Kernel\.\+\+)$/.test(name)) return joined(args());
-  if (/^(?:Enum\.(?:filter|reject|uniq)|List\.(?:flatten|wrap|delete))$/.test(name)) return args()[0] ?? empty;
-  return call.module === 'Enum' || call.module === 'List' ? empty : single(call);
+  if (/^(?:Enum\.concat|Kernel\.\+\+)$/.test(name)) return concatOrders(args());
+  if (/^(?:Enum\.(?:filter|reject|uniq)|List\.(?:flatten|wrap|delete))$/.test(name)) return args()[0] ?? emptyOrder;
+  return call.module === 'Enum' || call.module === 'List' ? emptyOrder : singleChildOrder(call);
 }
 
-const single = (e: Expr): Order => ({ ...empty, later: new Map([[e, new Set()]]) });
+const singleChildOrder = (e: Expr): StartOrder => ({ ...emptyOrder, later: new Map([[e, new Set()]]) });
 
-function merged(orders: readonly Order[], areInTurn: boolean): Order {
+function mergeOrders(orders: readonly StartOrder[], areInTurn: boolean): StartOrder {
   const later = new Map<Expr, Set<Expr>>();
   for (const order of orders) {
-    step(1 + ((later.size + order.later.size) * order.later.size) / 50);
+    countSteps(1 + ((later.size + order.later.size) * order.later.size) / 50);
     for (const before of areInTurn ? later.values() : []) for (const e of order.later.keys()) before.add(e);
     for (const [e, after] of order.later) later.set(e, new Set([...(later.get(e) ?? []), ...after]));
   }
@@ -105,8 +107,8 @@ function merged(orders: readonly Order[], areInTurn: boolean): Order {
   return { later, optional: new Set([...orders.flatMap(({ optional }) => [...optional]), ...[...later.keys()].filter(isLeftOut)]) };
 }
 
-const joined = (orders: readonly Order[]): Order => merged(orders, true);
-const oneOf = (orders: readonly Order[]): Order => (orders.length === 1 ? (orders[0] ?? empty) : merged(orders, false));
+const concatOrders = (orders: readonly StartOrder[]): StartOrder => mergeOrders(orders, true);
+const oneOf = (orders: readonly StartOrder[]): StartOrder => (orders.length === 1 ? (orders[0] ?? emptyOrder) : mergeOrders(orders, false));
 
 /** A child specification as plain data. */
 export interface Spec {
@@ -149,14 +151,16 @@ function partsOf(file: FileFacts, e: Expr): readonly [module: string, argument?:
 export function withDescendants(code: Code, spec: Spec, depth = 3): readonly Spec[] {
   const isFunction = /\.[a-z]/.test(spec.module);
   const below =
-    depth > 0 ? code.gatherAt(isFunction ? splitName(spec.module).module : spec.module, isFunction ? returnedIn : supervisedIn) : [];
+    depth > 0
+      ? code.gatherAt(isFunction ? splitName(spec.module).module : spec.module, isFunction ? returnedSpecsIn : supervisedSpecsIn)
+      : [];
   return [spec, ...below.flatMap(({ by, child }) => (by === spec.module ? withDescendants(code, child, depth - 1) : []))];
 }
 
-const specsOf = (file: FileFacts, by: string | undefined, { later }: Order) =>
+const specsOf = (file: FileFacts, by: string | undefined, { later }: StartOrder) =>
   [...later.keys()].map((e) => ({ by, child: specOf(file, e) }));
 
-const supervisedIn = (file: FileFacts) => childListsIn(file).flatMap((list) => specsOf(file, moduleOf(file, list.root)?.name, list));
+const supervisedSpecsIn = (file: FileFacts) => childListsIn(file).flatMap((list) => specsOf(file, moduleOf(file, list.root)?.name, list));
 
-const returnedIn = (file: FileFacts) =>
+const returnedSpecsIn = (file: FileFacts) =>
   functionsIn(file).flatMap((def) => def.clauses.flatMap(({ clause }) => specsOf(file, fullNameOf(def), orderOf(file, clause.body))));

@@ -3,7 +3,7 @@
 import type { Recorder } from '../analysis/sources/source-file';
 import { withLazy } from '../incremental/reads';
 import { lockError } from './lock-syntax';
-import { kindOf, type ManifestKind } from './manifests';
+import { type ManifestKind, manifestKindOf } from './manifests';
 import { type ImageFacts, readDockerfile } from './platforms/dockerfile';
 import { type FlyFacts, readFly } from './platforms/fly';
 import { readFlags, readShell } from './platforms/release';
@@ -22,7 +22,7 @@ export interface TextFacts extends ImageFacts, Pick<FlyFacts, 'strings'> {
 
 /** Returns a lazily parsed file, or undefined for Elixir and unrecognised files. */
 export function textFileOf(path: string, written: string, recorder?: Recorder): TextFile | undefined {
-  const kind = kindOf(path);
+  const kind = manifestKindOf(path);
   // A lone CR ends a line in editors, but not in every parser. Offsets stay the same.
   const text = written.replace(/\r(?!\n)/g, '\n');
   if (!kind) return undefined;
@@ -33,7 +33,7 @@ export function textFileOf(path: string, written: string, recorder?: Recorder): 
   );
 }
 
-const nothing: TextFacts = { settings: [], workloads: [], versions: [], commands: [] };
+const emptyFacts: TextFacts = { settings: [], workloads: [], versions: [], commands: [] };
 
 const readers: Readonly<Partial<Record<ManifestKind, (text: string, path: string) => Partial<TextFacts>>>> = {
   image: readDockerfile,
@@ -53,10 +53,10 @@ const cacheLimit = 1000;
 
 function cachedFacts(kind: ManifestKind, text: string, path: string): TextFacts {
   const read = readers[kind];
-  if (!read) return nothing;
+  if (!read) return emptyFacts;
   const known = cache.get(text);
   if (known?.kind === kind) return known.facts;
-  const facts = { ...nothing, ...read(text, path) };
+  const facts = { ...emptyFacts, ...read(text, path) };
   if (cache.size >= cacheLimit) cache.clear();
   cache.set(text, { kind, facts });
   return facts;

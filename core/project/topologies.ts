@@ -10,9 +10,9 @@ import * as libcluster from '../libraries/libcluster';
 import { nearest } from '../text/nearest';
 import { contains, type Place, type Range } from '../text/positions';
 import { configIn, isUnconditional } from './config';
-import { bitOf, type Environments, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
+import { type Environments, environmentBit, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
 import { environmentIn } from './platforms/workload';
-import { type Environment, isBefore, type ProjectFacts } from './project';
+import { type Environment, isDependencyOlderThan, type ProjectFacts } from './project';
 
 /** A topology as it is written: `name: [strategy: Module, config: [...]]`. */
 export interface TopologyExpr {
@@ -42,10 +42,10 @@ export const topologiesIn = onceFor((file: FileFacts): readonly TopologyExpr[] =
   const topologies = new Map<number, TopologyExpr>();
   if (libcluster.topologyWords.test(file.text)) {
     const collector: Collector = { file, topologies, named: environmentsOfFile(file.path) };
-    configured(collector);
-    supervised(collector);
-    named(collector);
-    strategies(collector);
+    collectFromConfig(collector);
+    collectFromChildSpecs(collector);
+    collectByName(collector);
+    collectByStrategy(collector);
   }
   return [...topologies.values()].sort((a, b) => a.range.start - b.range.start);
 });
@@ -53,25 +53,25 @@ export const topologiesIn = onceFor((file: FileFacts): readonly TopologyExpr[] =
 /** Like `environmentsOfPath`, but also recognises per-environment modules such as `lib/app/config/runtime/dev.ex`. */
 function environmentsOfFile(path: string): Environments {
   const named = /\/(?:config|runtime)\/(dev|test)\.ex$/.exec(path)?.[1];
-  return named === undefined ? environmentsOfPath(path) : bitOf(named);
+  return named === undefined ? environmentsOfPath(path) : environmentBit(named);
 }
 
 /** Matches the standard config files, which are assumed to be loaded even if no `import_config` names them. */
-const isReadByItself = /\/?(?:config|runtime|releases|prod|prod\.secret|dev|test)\.exs$/;
+const standardConfigFilePattern = /\/?(?:config|runtime|releases|prod|prod\.secret|dev|test)\.exs$/;
 
 /**
  * Whether the topology is dead config: nothing imports its file, or it is under `config :libcluster` and no code reads that. Since version
  * 3, libcluster does not read its own application environment.
  */
-export const isUnread = (file: FileFacts, topology: TopologyExpr, project: ProjectFacts | undefined): boolean =>
-  isUnreadAt(file.path, isOfLibcluster(file, topology), project);
+export const isTopologyUnused = (file: FileFacts, topology: TopologyExpr, project: ProjectFacts | undefined): boolean =>
+  isTopologyFileUnused(file.path, isInLibclusterConfig(file, topology), project);
 
 /**
  * Whether the project defines an application but never mentions `Cluster.Supervisor`. False before libcluster 3.0, which started it
  * automatically.
  */
 export function startsNoTopology(project: ProjectFacts): boolean {
-  if (isBefore(project, libcluster.application, '3') || project.code.names(libcluster.supervisor)) return false;
+  if (isDependencyOlderThan(project, libcluster.application, '3') || project.code.names(libcluster.supervisor)) return false;
   const modules = project.code.filesWith([/Application\b(?!\.)/]).flatMap((file) => file.modules);
   return modules.some(({ behaviours }) => behaviours.includes('Application'));
 }
@@ -81,20 +81,20 @@ export function startsNoTopology(project: ProjectFacts): boolean {
  * imported.
  */
 export const isNeverRun = ({ path }: FileFacts, project: ProjectFacts | undefined): boolean =>
-  project !== undefined && (startsNoTopology(project) || (environmentIn(path) === undefined && isUnreadAt(path, false, project)));
+  project !== undefined && (startsNoTopology(project) || (environmentIn(path) === undefined && isTopologyFileUnused(path, false, project)));
 
 /** Whether the topology is in `config :libcluster`. */
-export const isOfLibcluster = (file: FileFacts, { options }: TopologyExpr): boolean =>
+export const isInLibclusterConfig = (file: FileFacts, { options }: TopologyExpr): boolean =>
   [...ancestorsOf(file, options)].some((e) => e.kind === 'call' && e.name === 'config' && isAtom(e.args[0], libcluster.application));
 
-export function isUnreadAt(file: string, isOfLibcluster: boolean, project: ProjectFacts | undefined): boolean {
+export function isTopologyFileUnused(file: string, isOfLibcluster: boolean, project: ProjectFacts | undefined): boolean {
   const name = file.slice(file.lastIndexOf('/') + 1);
   const isImported = project?.code.filesWith(['import_config', `"${name}"`]).some(({ path }) => roleOf(path) === 'setting');
   const isSetting = /(?:^|\/)config\/|^[^/]*$/.test(file);
   // Distillery's `config_providers` load files from `rel/`, often under another name.
   const isProvided = /(?:^|\/)rel\//.test(file) && project?.textOf('rel/config.exs')?.includes('config_providers');
-  if (file.endsWith('.exs') && !isProvided && !(isSetting && (!project || isImported || isReadByItself.test(file)))) return true;
-  if (!project || !isOfLibcluster || isBefore(project, libcluster.application, '3')) return false;
+  if (file.endsWith('.exs') && !isProvided && !(isSetting && (!project || isImported || standardConfigFilePattern.test(file)))) return true;
+  if (!project || !isOfLibcluster || isDependencyOlderThan(project, libcluster.application, '3')) return false;
   return !project.code.filesWith([`:${libcluster.application}`]).some(({ path }) => roleOf(path) === 'production');
 }
 
@@ -110,7 +110,7 @@ export function isStrategyReplaced(config: ProjectFacts['config'], { path, range
 }
 
 /** Whether an enclosing condition reads an environment variable. Whoever sets that variable presumably sets the node names too. */
-export function isSwitchedOn(file: FileFacts, { options }: Pick<TopologyExpr, 'options'>): boolean {
+export function isGatedByEnvVariable(file: FileFacts, { options }: Pick<TopologyExpr, 'options'>): boolean {
   const parts = [...ancestorsOf(file, options)].flatMap((e) => conditionOf(e) ?? []).flatMap((condition) => [...descendants(condition)]);
   return parts.some((e) => (e.kind === 'variable' || e.kind === 'call') && variableReadBy(evaluate(file, e)) !== undefined);
 }
@@ -123,21 +123,21 @@ interface Collector {
 }
 
 /** Collects the topologies in `config :libcluster, topologies: …`. */
-function configured(to: Collector): void {
+function collectFromConfig(to: Collector): void {
   for (const entry of configIn(to.file)) {
     if (entry.app === libcluster.application && entry.keys.length === 1 && entry.keys[0] === 'topologies') {
-      addAll(to, evaluate(to.file, entry.value), entry.environment ? bitOf(entry.environment) : everyEnvironment, false);
+      addTopologies(to, evaluate(to.file, entry.value), entry.environment ? environmentBit(entry.environment) : everyEnvironment, false);
     }
   }
 }
 
 /** Collects the topologies in `{Cluster.Supervisor, [topologies, options]}` and `Cluster.Supervisor.start_link([topologies])`. */
-function supervised(to: Collector): void {
+function collectFromChildSpecs(to: Collector): void {
   const add = (argument: Expr | undefined): void => {
     if (!argument) return;
     const value = evaluate(to.file, argument);
     const first = value.kind === 'list' ? value.items[0] : undefined;
-    addAll(to, first && first.kind !== 'tuple' ? first : value, environmentsAt(to.file, argument), false);
+    addTopologies(to, first && first.kind !== 'tuple' ? first : value, environmentsAt(to.file, argument), false);
   };
   for (const name of ['start_link', 'child_spec']) {
     for (const call of to.file.calls.get(`${libcluster.supervisor}.${name}`) ?? []) add(call.args[0]);
@@ -147,22 +147,22 @@ function supervised(to: Collector): void {
 }
 
 /** Collects the values of variables, attributes and functions whose name contains `topology` or `topologies`. */
-function named(to: Collector): void {
+function collectByName(to: Collector): void {
   if (!to.file.text.includes('topolog')) return;
   const isName = (name: string): boolean => /topolog(?:y|ies)/.test(name);
   for (const e of to.file.exprs) {
     if (e.kind === 'match' && e.pattern.kind === 'variable' && isName(e.pattern.name))
-      addAll(to, evaluate(to.file, e.value), everyEnvironment, true);
-    else if (e.kind === 'attribute-write' && isName(e.name)) addAll(to, evaluate(to.file, e.value), everyEnvironment, true);
+      addTopologies(to, evaluate(to.file, e.value), everyEnvironment, true);
+    else if (e.kind === 'attribute-write' && isName(e.name)) addTopologies(to, evaluate(to.file, e.value), everyEnvironment, true);
   }
   for (const def of functionsIn(to.file)) {
     if (!isName(def.name) || (def.kind !== 'def' && def.kind !== 'defp')) continue;
-    for (const { body } of clausesOf(def)) addAll(to, evaluate(to.file, body), everyEnvironment, true);
+    for (const { body } of clausesOf(def)) addTopologies(to, evaluate(to.file, body), everyEnvironment, true);
   }
 }
 
 /** Collects any remaining keyword list whose `strategy:` is from libcluster or one of its add-on packages. */
-function strategies(to: Collector): void {
+function collectByStrategy(to: Collector): void {
   const known = new Set([...to.topologies.values()].map(({ strategy }) => strategy));
   for (const e of to.file.exprs) {
     if (e.kind !== 'list') continue;
@@ -172,7 +172,7 @@ function strategies(to: Collector): void {
     if (!optionsOf(value).some((v) => v.kind === 'module' && libcluster.isStrategy(v.name))) continue;
     if (!e.items.every(isOption)) continue;
     const options = evaluate(to.file, e);
-    if (options.kind === 'list') add(to, nameFor(to.file, e), options, everyEnvironment);
+    if (options.kind === 'list') addTopology(to, nameFor(to.file, e), options, everyEnvironment);
   }
 }
 
@@ -212,17 +212,17 @@ function namedBy(key: Expr, range: Range, options: Expr): Name {
 }
 
 /** Adds each entry of a topology list. `reached` is the environments that use the list. With `unsure`, skips entries without a strategy. */
-function addAll(to: Collector, topologies: Value, reached: Environments, unsure: boolean): void {
+function addTopologies(to: Collector, topologies: Value, reached: Environments, unsure: boolean): void {
   for (const option of optionsOf(topologies)) {
     for (const entry of entriesOf(option) ?? []) {
       for (const options of optionsOf(entry.value)) {
         if (options.kind !== 'list' || !entriesOf(options)) continue;
         if (unsure && !options.items.some((item) => isStrategyEntry(item))) continue;
         const branches = branchesOf(to.file, options);
-        for (const branch of branches) add(to, { name: entry.name, range: branch.expr.range }, branch, reached);
+        for (const branch of branches) addTopology(to, { name: entry.name, range: branch.expr.range }, branch, reached);
         if (branches.length > 0) continue;
         const range = entry.expr.kind === 'pair' || entry.expr.kind === 'tuple' ? entry.expr.range : options.expr.range;
-        add(to, { name: entry.name, nameRange: entry.key.expr.range, range }, options, reached);
+        addTopology(to, { name: entry.name, nameRange: entry.key.expr.range, range }, options, reached);
       }
     }
   }
@@ -248,7 +248,7 @@ function isStrategyEntry(item: Value): boolean {
   return key?.kind === 'atom' && key.value === 'strategy' && value?.kind === 'module';
 }
 
-function add(to: Collector, name: Name, options: ListValue, reached: Environments): void {
+function addTopology(to: Collector, name: Name, options: ListValue, reached: Environments): void {
   const id = options.expr.id;
   if (to.topologies.has(id)) return;
   const pairs = options.items.flatMap((item) => (item.expr.kind === 'pair' ? [item.expr] : []));

@@ -5,15 +5,15 @@ import type { Severity } from '../lint/rule';
 import type { Tone } from '../picture/look';
 import { isInProduction } from '../project/environment';
 import type { CheckId } from '../project/formation/model';
-import { capital, continued, splitProse } from '../text/words';
+import { capitalize, lowercaseFirst, splitProse } from '../text/words';
+import type { FileLine } from './analysed-project';
 import { mayRunAlone, outgrowsMesh, scaleText } from './answers/clustering';
 import { overlayAdvice, type SortedFindings } from './answers/recommendations';
-import { hazardsIn, isTold } from './answers/split-brain';
-import { concerning, concernOf, isOwnProtocol } from './concerns';
+import { hazardsIn, isCoveredByFindings } from './answers/split-brain';
+import { concernOf, isOwnProtocol, partsWithConcerns } from './concerns';
 import type { ReviewedCheck, ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
 import { isBenchmark, labelOf, mainPlacesOf } from './labels';
 import { placeOf } from './points';
-import type { Spot } from './reading';
 
 export interface Action {
   readonly title: string;
@@ -21,7 +21,7 @@ export interface Action {
   readonly fix: string;
   /** A drill or shell command that verifies the issue. */
   readonly command?: string;
-  readonly at: Spot;
+  readonly at: FileLine;
   /** The rule id, if the action comes from a finding. */
   readonly rule?: string;
   readonly severity?: Severity;
@@ -34,7 +34,7 @@ export interface Priority {
   readonly verdict?: { readonly tone: Tone; readonly text: string; readonly isAside?: true };
 }
 
-const most = 3;
+const maxActions = 3;
 
 const keepsNodesApart = ({ rule }: ReviewFinding): boolean =>
   /^(?:release-(?:with-short|cookie-mismatch)|cluster-looks|invalid-node-name|discovery-finds|ipv6-|libcluster-(?:unknown-strategy|supervisor))/.test(
@@ -42,17 +42,17 @@ const keepsNodesApart = ({ rule }: ReviewFinding): boolean =>
   );
 
 /** Whether the finding is about nodes disagreeing on membership, which does not imply two leaders or owners. */
-const isAboutViews = ({ rule }: ReviewFinding): boolean => /^(?:libcluster|horde-members)-/.test(rule);
+const isAboutMembership = ({ rule }: ReviewFinding): boolean => /^(?:libcluster|horde-members)-/.test(rule);
 
 /** Whether the finding's damage is limited to one request or cache entry. */
 const isAboutOneCall = ({ rule }: ReviewFinding): boolean => /^(?:rpc|remote|rescue|clock|kv|ets|endpoint)-/.test(rule);
 
-const under = (tone: Tone, text: string, actions: readonly Action[]): readonly Priority[] =>
+const withVerdict = (tone: Tone, text: string, actions: readonly Action[]): readonly Priority[] =>
   actions.map((action) => ({ action, verdict: { tone, text } }));
 
-const toFix = (findings: readonly ReviewFinding[]): readonly Priority[] =>
+const fixFirstPriorities = (findings: readonly ReviewFinding[]): readonly Priority[] =>
   findings
-    .flatMap(ofFinding)
+    .flatMap(actionsForFinding)
     .map((action) => ({ action, verdict: { tone: 'caution', text: `Fix first: ${action.title}.`, isAside: true } }));
 
 /** Returns the top actions, most severe first. The first one also determines the verdict, so that the two agree. */
@@ -60,10 +60,10 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   const { cluster, checks, clusterFindings } = facts;
   const parts = cluster.evidence === 'signs' ? facts.parts : facts.parts.filter(({ consistency }) => consistency === 'lease');
   const picksLeader = parts.some(({ kind }) => kind === 'visible-election');
-  const untold = parts.filter((part) => !isTold(part, causes) && !(picksLeader && part.kind === 'decision'));
-  const concerns = concerning(untold);
+  const untold = parts.filter((part) => !isCoveredByFindings(part, causes) && !(picksLeader && part.kind === 'decision'));
+  const concerns = partsWithConcerns(untold);
   const ofParts = (tone: Tone, some: readonly ReviewedPart[]) =>
-    some.flatMap((part) => under(tone, inPartition(cluster, concernOf(part)?.effect ?? ''), ofPart(part)));
+    some.flatMap((part) => withVerdict(tone, partitionEffectSentence(cluster, concernOf(part)?.effect ?? ''), actionsForPart(part)));
   const reported = others.filter(({ inCluster }) => !inCluster);
   const found = reported.filter(({ path }) => !isBenchmark(path));
   const ofCluster = [
@@ -71,7 +71,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ...parts.flatMap(({ consistency, findings }) => (consistency && consistency !== 'outside' ? findings : [])),
   ];
   const splitBrain = `Split brain: ${mayRunAlone(cluster) ? 'in a cluster, ' : ''}two nodes can lead, own or write at once.`;
-  const splits = under('bad', splitBrain, causes.filter((cause) => !isAboutViews(cause)).flatMap(ofFinding));
+  const splits = withVerdict('bad', splitBrain, causes.filter((cause) => !isAboutMembership(cause)).flatMap(actionsForFinding));
   // A missing RBAC role means nothing if the Kubernetes manifests are not in the repository.
   const hasManifests = facts.deployments.some(({ rows }) =>
     rows.some(({ label, value }) => label === 'Platform' && /kubernetes/i.test(value)),
@@ -79,51 +79,55 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   const doubts = checks.filter(({ id }) =>
     id === 'rbac-missing' ? hasManifests : id !== 'discovery-off' || cluster.connects.length === 0,
   );
-  const ofChecks = (wanted: CheckId) => checks.filter(({ id }) => id === wanted).flatMap(ofCheck);
+  const ofChecks = (wanted: CheckId) => checks.filter(({ id }) => id === wanted).flatMap(actionsForCheck);
   const ranked: readonly Priority[] = [
     ...(splits.length > 0 ? splits.slice(0, 1) : ofParts('bad', hazardsIn(untold))),
-    ...under(
+    ...withVerdict(
       'bad',
       'A fault in the configuration keeps nodes from connecting.',
-      found.filter(keepsNodesApart).slice(0, 1).flatMap(ofFinding),
+      found.filter(keepsNodesApart).slice(0, 1).flatMap(actionsForFinding),
     ),
     ...splits,
-    ...under('bad', 'As configured, the nodes can have different views of the cluster.', causes.filter(isAboutViews).flatMap(ofFinding)),
-    ...under('bad', 'The files configure discovery, but do not turn distribution on.', ofChecks('not-distributed')),
-    ...under('caution', 'Discovery cannot find the Raft members by their names.', ofChecks('raft-members-not-discovered')),
-    ...untold.flatMap(ofPerNode),
-    ...toFix(found.filter((finding) => splits.length > 0 || finding.severity === 'error' || ofCluster.includes(finding))),
+    ...withVerdict(
+      'bad',
+      'As configured, the nodes can have different views of the cluster.',
+      causes.filter(isAboutMembership).flatMap(actionsForFinding),
+    ),
+    ...withVerdict('bad', 'The files configure discovery, but do not turn distribution on.', ofChecks('not-distributed')),
+    ...withVerdict('caution', 'Discovery cannot find the Raft members by their names.', ofChecks('raft-members-not-discovered')),
+    ...untold.flatMap(prioritiesForPerNodePart),
+    ...fixFirstPriorities(found.filter((finding) => splits.length > 0 || finding.severity === 'error' || ofCluster.includes(finding))),
     ...ofParts('caution', concerns.filter(isOwnProtocol).slice(0, 1)),
-    ...toFix(found.filter((finding) => !isAboutOneCall(finding))),
+    ...fixFirstPriorities(found.filter((finding) => !isAboutOneCall(finding))),
     ...ofParts('caution', concerns.filter(({ consistency }) => consistency === 'one-per-side').slice(0, 1)),
-    ...toFix(found),
-    ...under('caution', 'The deployment allows more nodes than a full mesh suits.', ofMesh(facts)),
-    ...under('caution', 'Found no discovery topology for production.', ofDiscovery(facts)),
+    ...fixFirstPriorities(found),
+    ...withVerdict('caution', 'The deployment allows more nodes than a full mesh suits.', actionsForLargeMesh(facts)),
+    ...withVerdict('caution', 'Found no discovery topology for production.', actionsForMissingTopology(facts)),
     ...ofParts('caution', concerns),
-    ...toFix(reported),
-    ...doubts.flatMap(ofCheck).map((action) => ({ action })),
+    ...fixFirstPriorities(reported),
+    ...doubts.flatMap(actionsForCheck).map((action) => ({ action })),
   ];
   const keys = ranked.map(({ action }) => action.rule ?? action.title);
-  return ranked.filter(({ action }, index) => keys.indexOf(action.rule ?? action.title) === index).slice(0, most);
+  return ranked.filter(({ action }, index) => keys.indexOf(action.rule ?? action.title) === index).slice(0, maxActions);
 }
 
 /**
  * Turns an effect into a sentence. Omits "In a partition" for an unclustered project, which can only lose its link to an external service.
  */
-export const inPartition = (cluster: ReviewedCluster, effect: string): string =>
+export const partitionEffectSentence = (cluster: ReviewedCluster, effect: string): string =>
   cluster.evidence !== 'signs'
-    ? `${capital(effect)}.`
+    ? `${capitalize(effect)}.`
     : `${mayRunAlone(cluster) ? 'If clustered and cut in two' : 'In a partition'}, ${effect}.`;
 
 /** Splits a finding's message, of the form "Defect: consequence. Advice.", into an action's `title`, `why` and `fix`. */
-function ofFinding({ message, rule, severity, inCluster, unused, ...at }: ReviewFinding): readonly Action[] {
+function actionsForFinding({ message, rule, severity, inCluster, unused, ...at }: ReviewFinding): readonly Action[] {
   if (unused) return [];
   const [problem, fix = `See \`netsplit explain ${rule}\`.`] = splitProse(message, '. ');
   const [title, why] = splitProse(problem.replace(/\.$/, ''), ': ');
-  return [{ title, ...(why && { why: `${capital(why)}.` }), fix, at: placeOf(at), rule, severity: inCluster ?? severity }];
+  return [{ title, ...(why && { why: `${capitalize(why)}.` }), fix, at: placeOf(at), rule, severity: inCluster ?? severity }];
 }
 
-function ofPart(part: ReviewedPart): readonly Action[] {
+function actionsForPart(part: ReviewedPart): readonly Action[] {
   const [concern, [at]] = [concernOf(part), mainPlacesOf(part)];
   if (!concern || !at) return [];
   const { effect, ...task } = concern;
@@ -131,26 +135,26 @@ function ofPart(part: ReviewedPart): readonly Action[] {
 }
 
 /** Returns the part's label, followed by the name of the process, table or module at the given location. */
-function componentAt(part: ReviewedPart, at: Spot): string {
+function componentAt(part: ReviewedPart, at: FileLine): string {
   const item = part.items.find(({ places }) => places.some(({ path, line }) => path === at.path && line === at.line));
   return item ? `${labelOf(part)} (${item.name})` : labelOf(part);
 }
 
-function ofPerNode(part: ReviewedPart): readonly Priority[] {
+function prioritiesForPerNodePart(part: ReviewedPart): readonly Priority[] {
   const [at] = mainPlacesOf(part);
   if (!part.isPerNode || !at) return [];
   const why = `${componentAt(part, at)}: no \`members\` are set.`;
   const action = { title: 'Check that each node is meant to have its own', why, fix: 'If not, pass `members: :auto`.', at };
-  return under('caution', `${part.heading} without \`members\` are local to each node, even without a partition.`, [action]);
+  return withVerdict('caution', `${part.heading} without \`members\` are local to each node, even without a partition.`, [action]);
 }
 
-function ofMesh({ cluster }: ReviewFacts): readonly Action[] {
+function actionsForLargeMesh({ cluster }: ReviewFacts): readonly Action[] {
   if (cluster.evidence !== 'signs' || !cluster.scale || !outgrowsMesh(cluster)) return [];
   const why = `${scaleText(cluster.scale)}, and a full mesh suits up to ${fullMeshLimit}.`;
   return [{ title: 'Reconsider the full mesh', why, fix: overlayAdvice, at: placeOf(cluster.scale) }];
 }
 
-function ofDiscovery({ cluster: { evidence, package: itself, topologies, discovery } }: ReviewFacts): readonly Action[] {
+function actionsForMissingTopology({ cluster: { evidence, package: itself, topologies, discovery } }: ReviewFacts): readonly Action[] {
   const [first] = topologies;
 
   if (!first || topologies.some(isInProduction) || evidence !== 'signs' || itself || discovery.length !== 1) return [];
@@ -168,10 +172,10 @@ const checkTitles: Readonly<Partial<Record<CheckId, string>>> = {
   'service-not-found': 'Confirm that the Service for discovery exists',
 };
 
-function ofCheck({ id, message, confirm, ...at }: ReviewedCheck): readonly Action[] {
+function actionsForCheck({ id, message, confirm, ...at }: ReviewedCheck): readonly Action[] {
   const title = checkTitles[id];
-  const hasRemedy = id === 'not-distributed' || id === 'raft-members-not-discovered';
-  const fix = hasRemedy ? message : `Run this in production. If all is well, ${continued(confirm.expect)}`;
+  const hasAdvice = id === 'not-distributed' || id === 'raft-members-not-discovered';
+  const fix = hasAdvice ? message : `Run this in production. If all is well, ${lowercaseFirst(confirm.expect)}`;
   const why = id === 'discovery-off' && { why: 'Without it the nodes do not connect, so broadcasts stay on one node.' };
   return title ? [{ title, ...why, fix, command: confirm.command, at: placeOf(at) }] : [];
 }

@@ -1,14 +1,14 @@
 /** Derives the review's verdict, top actions and five answers from its facts. */
 
 import { type Action, prioritiesOf } from './actions';
-import { clustering } from './answers/clustering';
-import { consistency } from './answers/consistency';
+import { clusteringAnswer } from './answers/clustering';
+import { consistencyAnswer } from './answers/consistency';
 import { failureModes } from './answers/failure-modes';
 import { recommendations } from './answers/recommendations';
-import { isSplitBrainCause, splitBrain } from './answers/split-brain';
+import { isSplitBrainCause, splitBrainAnswer } from './answers/split-brain';
 import type { ReviewFacts, ReviewFinding } from './facts';
-import { inUse } from './parts';
-import { type Answer, bySeverity } from './points';
+import { withoutUnusedItems } from './parts';
+import { type Answer, sortBySeverity } from './points';
 import { type Verdict, verdictOf } from './verdict';
 
 export interface Conclusions {
@@ -19,8 +19,8 @@ export interface Conclusions {
 
 /** A project with no sign of a cluster gets only the clustering and recommendations answers. */
 export function conclusionsOf(all: ReviewFacts): Conclusions {
-  const facts = { ...all, parts: all.parts.flatMap(inUse) };
-  const findings = bySeverity([...all.clusterFindings, ...all.parts.flatMap((part) => part.findings), ...all.otherFindings]);
+  const facts = { ...all, parts: all.parts.flatMap(withoutUnusedItems) };
+  const findings = sortBySeverity([...all.clusterFindings, ...all.parts.flatMap((part) => part.findings), ...all.otherFindings]);
   const ofUnused = new Set(all.parts.flatMap((part) => (part.unused ? part.findings : [])));
   const isCause = (finding: ReviewFinding): boolean => isSplitBrainCause(finding) && !finding.unused && !ofUnused.has(finding);
   const isCluster = facts.cluster.evidence === 'signs';
@@ -33,15 +33,15 @@ export function conclusionsOf(all: ReviewFacts): Conclusions {
   const recommended = recommendations(facts, sorted);
   const priorities = prioritiesOf(facts, sorted);
   const first = { verdict: verdictOf(facts, priorities[0]), actions: priorities.map(({ action }) => action) };
-  if (!isCluster) return { ...first, answers: [clustering(facts), recommended] };
+  if (!isCluster) return { ...first, answers: [clusteringAnswer(facts), recommended] };
   const answers = [
-    consistency(
+    consistencyAnswer(
       facts,
       all.parts.some(({ unused }) => unused),
     ),
-    clustering(facts),
+    clusteringAnswer(facts),
     failureModes(facts, findings),
-    splitBrain(facts, causes, minor.filter(isCause), all.parts),
+    splitBrainAnswer(facts, causes, minor.filter(isCause), all.parts),
     recommended,
   ];
   return { ...first, answers };

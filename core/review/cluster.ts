@@ -7,19 +7,19 @@ import { fullMeshLimit, meshConnections } from '../libraries/erlang';
 import { packageOf } from '../libraries/functions';
 import { hasQuorum, majority, toleratedFailures } from '../libraries/quorum';
 import { settingOf } from '../project/config';
-import { runsAlone } from '../project/evidence';
+import { runsSingleInstance } from '../project/evidence';
 import { formationOf } from '../project/formation/formation';
 import type { ProjectFacts } from '../project/project';
+import { type AnalysedProject, type FileLine, productionDependencies } from './analysed-project';
 import { discoveryOf } from './discovery';
 import type { ReviewedCluster } from './facts';
 import { replicasOf, topologiesOf } from './formation';
-import { type Reading, runningDependencies, type Spot } from './reading';
 import { isModelled } from './scope';
 
 /** `inferred` holds the signs of a cluster derived from components. They are used only if no call or dependency is a sign. */
 export function clusterOf(
-  own: Reading,
-  readings: readonly Reading[],
+  own: AnalysedProject,
+  readings: readonly AnalysedProject[],
   declared: boolean | undefined,
   inferred: ReviewedCluster['signs'],
 ): ReviewedCluster {
@@ -33,7 +33,7 @@ export function clusterOf(
     ...(readings.every((each) => each.project.signs.length === 0) ? inferred : []),
   ];
   const signs = found.filter(({ what }, at) => found.findIndex((sign) => sign.what === what) === at);
-  const isCluster = declared ?? (signs.length > 0 && !runsAlone(project));
+  const isCluster = declared ?? (signs.length > 0 && !runsSingleInstance(project));
   const notMeshed = settingsOf(project).find(
     ({ name, value }) => name === '-hidden' || (name.endsWith('connect_all') && value === 'false'),
   );
@@ -45,18 +45,18 @@ export function clusterOf(
     ...(published && { package: spotOf(published) }),
     ...(elixir && { elixir: { ...spotOf(elixir), requirement: elixir.requirement } }),
     ...(otp && { otp: { ...spotOf(otp), major: otp.major } }),
-    libraries: runningDependencies(readings)
+    libraries: productionDependencies(readings)
       .filter(({ name }) => packageOf(name)?.cluster ?? packageOf(name)?.discovery)
       .map(({ name, version, at }) => ({ name, ...(version !== undefined && { version }), modelled: isModelled(name), ...at })),
     discovery,
     topologies: readings.flatMap(topologiesOf),
-    connects: signs.flatMap(({ what, path, line }) => (connecting.test(what) ? { path, line } : [])),
+    connects: signs.flatMap(({ what, path, line }) => (connectFunctionPattern.test(what) ? { path, line } : [])),
     distribution: settingsOf(project)
       .filter(({ name }) => distributionSettings.test(name))
       .map(({ name, value, ...place }) => ({ ...spotOf(place), name, ...(!/cookie/i.test(name) && value !== '' && { value }) })),
     ...(notMeshed && { notMeshed: { ...spotOf(notMeshed), name: `${notMeshed.name} ${notMeshed.value}`.trim() } }),
     ...(regions && { regions: spotOf(regions) }),
-    ...tickOf(own),
+    ...tickTimeOf(own),
     replicas: project.replicas.map(({ count, kind, name, ...place }) => ({
       ...spotOf(place),
       count,
@@ -78,7 +78,7 @@ const regionsIn = (file: FileFacts) =>
     : file.exprs.flatMap((e) => (regionVariable.test(stringValue(e) ?? '') ? { path: file.path, range: e.range } : []));
 
 /** A member list in the code determines the quorum `size`. The `scale` may be larger if the manifests run more nodes. */
-function sizesOf({ project, spotOf }: Reading, isDeclared: boolean): Pick<ReviewedCluster, 'size' | 'scale'> {
+function sizesOf({ project, spotOf }: AnalysedProject, isDeclared: boolean): Pick<ReviewedCluster, 'size' | 'scale'> {
   const listed = isDeclared && project.clusterSize?.size === 1 ? undefined : project.clusterSize;
   const fixed = listed && { ...spotOf(listed), least: listed.size, most: listed.size, isOpen: false };
   const deployed = replicasOf(project);
@@ -87,7 +87,7 @@ function sizesOf({ project, spotOf }: Reading, isDeclared: boolean): Pick<Review
   return { ...(exact && { size: { path: exact.path, line: exact.line, ...sizeOf(exact.most) } }), ...(scale && { scale }) };
 }
 
-function tickOf({ project, spotOf }: Reading): Pick<ReviewedCluster, 'tickSeconds' | 'setsTick'> {
+function tickTimeOf({ project, spotOf }: AnalysedProject): Pick<ReviewedCluster, 'tickSeconds' | 'setsTick'> {
   const set = settingOf(project.config, 'kernel', ['net_ticktime']);
   const settings = [
     ...settingsOf(project).flatMap((each) =>
@@ -109,13 +109,13 @@ function tickOf({ project, spotOf }: Reading): Pick<ReviewedCluster, 'tickSecond
   };
 }
 
-const connecting = /^(?:Node\.(?:connect|ping)|:net_kernel\.connect_node|:net_adm\.\w+)$/;
+const connectFunctionPattern = /^(?:Node\.(?:connect|ping)|:net_kernel\.connect_node|:net_adm\.\w+)$/;
 
 /** Matches the settings that control node naming, connections, cookies and failure detection. */
 const distributionSettings =
   /^(?:-name|-sname|-setcookie|cookie|-proto_dist|-start_epmd|-kernel (?:prevent_overlapping_partitions|net_ticktime|inet_dist_listen_m\w+|dist_auto_connect|connect_all)|RELEASE_(?:DISTRIBUTION|NODE|COOKIE))$/;
 
-function sizeOf(nodes: number): Omit<NonNullable<ReviewedCluster['size']>, keyof Spot> {
+function sizeOf(nodes: number): Omit<NonNullable<ReviewedCluster['size']>, keyof FileLine> {
   const half = Math.ceil(nodes / 2);
   return {
     nodes,

@@ -12,7 +12,7 @@ export interface Concern {
   readonly command?: string;
 }
 
-const duplicates: Concern = {
+const duplicateProcesses: Concern = {
   effect: 'the same process can run on both sides',
   title: 'Test a process running twice',
   fix: 'If that loses state or repeats work, move the state or a lock to a database.',
@@ -43,7 +43,7 @@ const ownElection: Concern = {
   fix: 'A leader must act only with a majority of the configured nodes. Check that in a drill with `at_most_one`.',
 };
 
-const byKind: Readonly<Record<string, Concern>> = {
+const concernsByKind: Readonly<Record<string, Concern>> = {
   'own-consensus': {
     effect: 'the project’s own consensus code decides whether writes are safe',
     title: 'Test the consensus code with the leader cut off',
@@ -97,15 +97,15 @@ export function concernOf({ kind, consistency, items, isPerNode, findings }: Rev
   if (kind === 'decision' && findings.some(({ rule }) => rule.startsWith('election-'))) return ownElection;
   if (items.length === 0 || isPerNode) return undefined;
   if (items.some(({ note }) => note === leaderPerSide)) return twoLeaders;
-  if (kind in byKind) return byKind[kind];
-  if (consistency === 'one-per-side') return duplicates;
+  if (kind in concernsByKind) return concernsByKind[kind];
+  if (consistency === 'one-per-side') return duplicateProcesses;
   return consistency === 'unmerged' ? staleCopies : consistency === 'lease' ? lostLock : undefined;
 }
 
 export const isOwnProtocol = ({ kind }: ReviewedPart): boolean => /^(?:own-consensus|own-election|guarded-election|decision)$/.test(kind);
 
 /** Returns the parts that have a concern, most severe first. */
-export function concerning(parts: readonly ReviewedPart[]): readonly ReviewedPart[] {
+export function partsWithConcerns(parts: readonly ReviewedPart[]): readonly ReviewedPart[] {
   const rank = (part: ReviewedPart): number =>
     isOwnProtocol(part) ? 3 : ['lease', 'unmerged', 'one-per-side'].indexOf(part.consistency ?? '');
   return parts.filter(concernOf).sort((a, b) => rank(b) - rank(a));

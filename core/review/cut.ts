@@ -3,16 +3,16 @@
 import type { Consistency } from '../libraries/part';
 import { majority } from '../libraries/quorum';
 import type { Tone } from '../picture/look';
+import type { FileLine } from './analysed-project';
 import { mayRunAlone, scaleText } from './answers/clustering';
 import type { ReviewedPart, ReviewFacts } from './facts';
 import { labelOf, mainPlacesOf } from './labels';
-import { inUse } from './parts';
+import { withoutUnusedItems } from './parts';
 import { caveatOf } from './prose';
-import type { Spot } from './reading';
 
 export interface CutRow {
   readonly label: string;
-  readonly at: readonly Spot[];
+  readonly at: readonly FileLine[];
   /** The behaviour on the larger side, on the smaller side, and after the partition heals. */
   readonly cells: readonly { readonly tone: Tone; readonly text: string }[];
   /** Project-specific notes that qualify the cells. */
@@ -29,18 +29,18 @@ export interface Cut {
 }
 
 /** The example cluster size, used if the files specify none. */
-const usualNodes = 3;
+const defaultNodeCount = 3;
 
-const isPassive = ({ kind }: ReviewedPart): boolean => /^(?:ets|local-cache|local-rate-limit|node-events)$/.test(kind);
+const isNodeLocalPart = ({ kind }: ReviewedPart): boolean => /^(?:ets|local-cache|local-rate-limit|node-events)$/.test(kind);
 
 export function cutOf({ cluster, parts: all }: ReviewFacts): Cut {
   const { scale } = cluster;
   const known = scale && scale.most > 1 && !scale.isOpen && scale.least === scale.most ? scale : undefined;
-  const count = known?.most ?? Math.max(scale?.least ?? 0, scale?.most === 2 && !scale.isOpen ? 2 : usualNodes);
+  const count = known?.most ?? Math.max(scale?.least ?? 0, scale?.most === 2 && !scale.isOpen ? 2 : defaultNodeCount);
   const larger = Math.min(majority(count), count - 1);
   const isEven = count === 2;
   const premise = mayRunAlone(cluster) ? 'if clustered, ' : '';
-  const parts = all.flatMap(inUse);
+  const parts = all.flatMap(withoutUnusedItems);
   // Trackers replicate over PubSub, so they behave like its custom adapter, which may bypass the partition.
   const adapter = parts.find(({ kind }) => kind === 'pubsub-adapter');
   return {
@@ -48,50 +48,50 @@ export function cutOf({ cluster, parts: all }: ReviewFacts): Cut {
     nodes: [larger, count - larger],
     head: ['Component', ...(isEven ? ['One side', 'Other side'] : ['Majority side', 'Minority side']), 'Afterwards'],
     rows: parts
-      .filter((part) => !isPassive(part))
+      .filter((part) => !isNodeLocalPart(part))
       .map((part) => ({ ...rowOf(part, isEven), ...(adapter && part.kind === 'tracker' && { cells: rowOf(adapter, isEven).cells }) })),
-    others: parts.filter(isPassive).map((part) => ({ label: labelOf(part), at: mainPlacesOf(part) })),
+    others: parts.filter(isNodeLocalPart).map((part) => ({ label: labelOf(part), at: mainPlacesOf(part) })),
   };
 }
 
 type Tones = readonly [Tone, Tone, Tone];
 
-const degraded: Tones = ['caution', 'caution', 'caution'];
-const conflicting: Tones = ['caution', 'bad', 'bad'];
-const recovering: Tones = ['caution', 'caution', 'good'];
-const unknown: Tones = ['neutral', 'neutral', 'neutral'];
+const degradedTones: Tones = ['caution', 'caution', 'caution'];
+const conflictTones: Tones = ['caution', 'bad', 'bad'];
+const recoveringTones: Tones = ['caution', 'caution', 'good'];
+const unknownTones: Tones = ['neutral', 'neutral', 'neutral'];
 
-const byConsistency: Readonly<Record<Consistency, Tones>> = {
+const tonesByConsistency: Readonly<Record<Consistency, Tones>> = {
   majority: ['good', 'caution', 'good'],
   outside: ['good', 'good', 'good'],
   lease: ['good', 'good', 'caution'],
   merged: ['good', 'good', 'good'],
   'one-per-side': ['caution', 'bad', 'caution'],
-  unmerged: degraded,
+  unmerged: degradedTones,
 };
 
-const byKind: Readonly<Record<string, Tones>> = {
-  decision: conflicting,
-  'global-lock': conflicting,
-  'visible-election': conflicting,
-  'raft-reformed': conflicting,
-  mnesia: conflicting,
+const tonesByKind: Readonly<Record<string, Tones>> = {
+  decision: conflictTones,
+  'global-lock': conflictTones,
+  'visible-election': conflictTones,
+  'raft-reformed': conflictTones,
+  mnesia: conflictTones,
   'mnesia-healed': ['caution', 'caution', 'caution'],
   'mnesia-majority': ['good', 'caution', 'caution'],
-  'mnesia-local': unknown,
-  'own-consensus': unknown,
-  'own-election': unknown,
-  'resynced-copy': degraded,
-  'pubsub-adapter': unknown,
-  'remote-write': degraded,
-  oban: byConsistency.lease,
-  tracker: recovering,
-  pg: recovering,
+  'mnesia-local': unknownTones,
+  'own-consensus': unknownTones,
+  'own-election': unknownTones,
+  'resynced-copy': degradedTones,
+  'pubsub-adapter': unknownTones,
+  'remote-write': degradedTones,
+  oban: tonesByConsistency.lease,
+  tracker: recoveringTones,
+  pg: recoveringTones,
 };
 
 function rowOf(part: ReviewedPart, isEven: boolean): CutRow {
   const { kind, consistency, glance, sides, items } = part;
-  const tones = byKind[kind] ?? (consistency ? byConsistency[consistency] : degraded);
+  const tones = tonesByKind[kind] ?? (consistency ? tonesByConsistency[consistency] : degradedTones);
   // With two nodes neither side has a majority, so both behave like the minority.
   const first = isEven && (sides[1] === 'refuses' || kind === 'guarded-election') ? 1 : 0;
   // The cells assume correct use, so an open finding downgrades `good` to `neutral`.

@@ -6,13 +6,13 @@ import { dnsClusterChild, dnsClusterPackage } from '../libraries/phoenix';
 import { isForProduction, isInProduction } from '../project/environment';
 import { isOwnDnsCluster } from '../project/formation/discovery-sites';
 import { formationOf } from '../project/formation/formation';
-import { isBefore } from '../project/project';
+import { isDependencyOlderThan } from '../project/project';
 import { code } from '../text/markdown';
-import { continued } from '../text/words';
-import { type Reading, runningDependencies, type Spot } from './reading';
-import { unusedCode, unusedTexts } from './unused';
+import { lowercaseFirst } from '../text/words';
+import { type AnalysedProject, type FileLine, productionDependencies } from './analysed-project';
+import { unusedTexts, whyCodeIsUnused } from './unused';
 
-export interface FoundDiscovery extends Spot {
+export interface FoundDiscovery extends FileLine {
   readonly library: string;
   /** `conditional` means that discovery depends on a run-time value that the files do not show. */
   readonly state: 'started' | 'conditional' | 'not started';
@@ -21,8 +21,8 @@ export interface FoundDiscovery extends Spot {
   readonly note?: string;
 }
 
-export function discoveryOf(readings: readonly Reading[]): readonly FoundDiscovery[] {
-  const all = runningDependencies(readings);
+export function discoveryOf(readings: readonly AnalysedProject[]): readonly FoundDiscovery[] {
+  const all = productionDependencies(readings);
   const others = all.filter(({ name }) => name !== dnsClusterPackage && packageOf(name)?.discovery === 'by itself');
   return [
     ...libclusterIn(readings),
@@ -32,21 +32,21 @@ export function discoveryOf(readings: readonly Reading[]): readonly FoundDiscove
   ];
 }
 
-function startOf(readings: readonly Reading[], module: string) {
+function startOf(readings: readonly AnalysedProject[], module: string) {
   const reading = readings.find(({ project }) => project.code.names(module));
   if (!reading) return undefined;
   const children = reading.project.children.get(module) ?? [];
-  const child = children.find((each) => !unusedCode(each, reading)) ?? children[0];
+  const child = children.find((each) => !whyCodeIsUnused(each, reading)) ?? children[0];
   const isStartedByCall = reading.project.code.mayCall(`${module}.start_link`);
-  const unused = child && !isStartedByCall ? unusedCode(child, reading) : undefined;
-  const idle = unused && `The start of ${code(module)} does not count: ${continued(unusedTexts[unused])}.`;
+  const unused = child && !isStartedByCall ? whyCodeIsUnused(child, reading) : undefined;
+  const idle = unused && `The start of ${code(module)} does not count: ${lowercaseFirst(unusedTexts[unused])}.`;
   return { dependency: reading.dependency, at: child && reading.spotOf(child), idle };
 }
 
-function libclusterIn(readings: readonly Reading[]): readonly FoundDiscovery[] {
+function libclusterIn(readings: readonly AnalysedProject[]): readonly FoundDiscovery[] {
   const topologies = readings.flatMap(({ project, spotOf }) => project.topologies.map((each) => ({ ...each, at: spotOf(each) })));
   const start = startOf(readings, supervisor);
-  const at = start?.at ?? topologies[0]?.at ?? runningDependencies(readings).find(({ name }) => name === application)?.at;
+  const at = start?.at ?? topologies[0]?.at ?? productionDependencies(readings).find(({ name }) => name === application)?.at;
   const declared = readings.flatMap(({ project }) => project.dependencies.get(application) ?? []);
   if (!at || (declared.length > 0 && !declared.some(({ only }) => isForProduction(only)))) return [];
   const found = (state: FoundDiscovery['state'], ...notes: readonly (string | false | undefined)[]): readonly FoundDiscovery[] => {
@@ -55,7 +55,7 @@ function libclusterIn(readings: readonly Reading[]): readonly FoundDiscovery[] {
   };
   if (start?.idle) return found('not started', start.idle);
   // Before version 3, libcluster starts its supervisor automatically.
-  if (!start && !readings.some(({ project }) => isBefore(project, application, '3')))
+  if (!start && !readings.some(({ project }) => isDependencyOlderThan(project, application, '3')))
     return found('not started', `No code that starts ${code(supervisor)} was found.`);
   const deployed = topologies.filter(isInProduction);
   const modelled = readings.flatMap(({ project }) => formationOf(project).deployments.flatMap(({ discovery }) => discovery));
@@ -69,7 +69,7 @@ function libclusterIn(readings: readonly Reading[]): readonly FoundDiscovery[] {
   );
 }
 
-function ownDnsClustersIn([own]: readonly Reading[]): readonly FoundDiscovery[] {
+function ownDnsClustersIn([own]: readonly AnalysedProject[]): readonly FoundDiscovery[] {
   const modelled = own ? (formationOf(own.project).deployments[0]?.discovery ?? []) : [];
   return modelled.flatMap(({ strategy, place: { path, line }, enabled }) =>
     isOwnDnsCluster(strategy)
@@ -78,7 +78,7 @@ function ownDnsClustersIn([own]: readonly Reading[]): readonly FoundDiscovery[] 
   );
 }
 
-function dnsClusterIn(readings: readonly Reading[], declared: Spot): readonly FoundDiscovery[] {
+function dnsClusterIn(readings: readonly AnalysedProject[], declared: FileLine): readonly FoundDiscovery[] {
   const [library, module] = [dnsClusterPackage, dnsClusterChild];
   const start = startOf(readings, module);
   if (!start && ownDnsClustersIn(readings).length > 0) return [];

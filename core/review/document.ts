@@ -2,13 +2,13 @@
  * Arranges a review into the document that both the terminal and the editor show: verdict, actions, partition table, answers and evidence.
  */
 
-import { signsThatCount } from '../project/evidence';
+import { clusterSignDescriptions } from '../project/evidence';
 import { code } from '../text/markdown';
-import { capital, continued, counted, enumerated } from '../text/words';
+import { capitalize, countWithNoun, joinWithAnd, lowercaseFirst } from '../text/words';
 import type { Conclusions } from './answers';
 import { type Cut, cutOf } from './cut';
 import type { ReviewedCluster, ReviewedDeployment, ReviewedPart, ReviewFinding } from './facts';
-import { countedFindings, type Point, placeOf, pointOf } from './points';
+import { formatFindingCounts, type Point, placeOf, pointOf } from './points';
 import { signText } from './prose';
 import type { Review } from './review';
 import { scopeAnswer } from './scope';
@@ -60,7 +60,7 @@ function checksAnswer({ checks }: Pick<Review, 'checks'>): ReviewDocument['answe
   const points = checks.map(({ message, confirm, ...at }) => ({
     text: message,
     at: [placeOf(at)],
-    items: [{ text: `Run ${code(confirm.command)}` }, { text: `If all is well: ${continued(confirm.expect)}` }],
+    items: [{ text: `Run ${code(confirm.command)}` }, { text: `If all is well: ${lowercaseFirst(confirm.expect)}` }],
   }));
   return [
     {
@@ -75,14 +75,14 @@ function checksAnswer({ checks }: Pick<Review, 'checks'>): ReviewDocument['answe
 /** Builds the section on files that were not fully analysed, if there are any. */
 function uncheckedAnswer(files: Review['unchecked']): ReviewDocument['answers'] {
   if (!files) return [];
-  const points = files.map(({ cause, ...at }) => ({ text: capital(cause), at: [at] }));
+  const points = files.map(({ cause, ...at }) => ({ text: capitalize(cause), at: [at] }));
   const summary = 'This review may miss what these files contain.';
   return [
     {
       id: 'unchecked',
       title: 'Files not fully checked',
       brief: {
-        text: `${capital(files[0]?.cause ?? '')}${files.length > 1 ? ', in the first of these' : ''}. ${summary}`,
+        text: `${capitalize(files[0]?.cause ?? '')}${files.length > 1 ? ', in the first of these' : ''}. ${summary}`,
         at: files.map(placeOf),
       },
       summary,
@@ -96,19 +96,21 @@ type Blocks = Section['blocks'];
 function section(title: string, blocks: Blocks, findings: readonly ReviewFinding[]): Section {
   return {
     title,
-    findings: countedFindings(findings),
-    blocks: [...listed('Findings:', findings.map(pointOf)), ...blocks],
+    findings: formatFindingCounts(findings),
+    blocks: [...listWithIntro('Findings:', findings.map(pointOf)), ...blocks],
   };
 }
 
 /** Returns the introduction followed by the list, or no blocks if the list is empty. */
-function listed(introduction: string, points: readonly (Point | string)[]): Blocks {
+function listWithIntro(introduction: string, points: readonly (Point | string)[]): Blocks {
   return points.length === 0 ? [] : [introduction, points.map((point) => (typeof point === 'string' ? { text: point } : point))];
 }
 
 function signsOf({ signs }: ReviewedCluster): Blocks {
   const points = signs.map((sign) => ({ text: signText(sign.what), at: [placeOf(sign)] }));
-  return points.length > 0 ? ['Signs of a cluster:', points] : listed('Any of these would be a sign of a cluster:', signsThatCount);
+  return points.length > 0
+    ? ['Signs of a cluster:', points]
+    : listWithIntro('Any of these would be a sign of a cluster:', clusterSignDescriptions);
 }
 
 function setupOf({ evidence, elixir, otp, libraries, topologies, connects, distribution, replicas, size }: ReviewedCluster): Blocks {
@@ -128,9 +130,9 @@ function setupOf({ evidence, elixir, otp, libraries, topologies, connects, distr
     ...(connects.length > 0 ? [{ text: 'The code connects to or pings nodes itself.', at: connects }] : []),
   ];
   const sizes: readonly Point[] = [
-    ...(size ? [{ text: counted(size.nodes, 'node'), at: [placeOf(size)] }] : []),
+    ...(size ? [{ text: countWithNoun(size.nodes, 'node'), at: [placeOf(size)] }] : []),
     ...replicas.map(({ count, kind, name, ...at }) => ({
-      text: `${counted(count, 'replica')} of ${kind}${name === undefined ? '' : ` ${code(name)}`}`,
+      text: `${countWithNoun(count, 'replica')} of ${kind}${name === undefined ? '' : ` ${code(name)}`}`,
       at: [at],
     })),
   ];
@@ -139,10 +141,10 @@ function setupOf({ evidence, elixir, otp, libraries, topologies, connects, distr
     at: [at],
   }));
   return [
-    ...listed('Versions:', versions),
-    ...listed('Node discovery:', discovery),
-    ...listed('Cluster size:', sizes),
-    ...listed('Distribution settings:', settings),
+    ...listWithIntro('Versions:', versions),
+    ...listWithIntro('Node discovery:', discovery),
+    ...listWithIntro('Cluster size:', sizes),
+    ...listWithIntro('Distribution settings:', settings),
     ...(evidence === 'signs' && otp && otp.major >= 25
       ? [
           'Since Erlang/OTP 25, `:global` by default disconnects further nodes when one connection is lost, so that no node is connected to both sides. `prevent_overlapping_partitions false` turns this off.',
@@ -153,19 +155,19 @@ function setupOf({ evidence, elixir, otp, libraries, topologies, connects, distr
 
 function detailsOf({ items, partition, needs, alternatives, unused: isUnused }: ReviewedPart): Blocks {
   return [
-    ...listed(
+    ...listWithIntro(
       'Found:',
       items.map(({ name, places, note, unused }) => ({
         text: [name, unused && unusedTexts[unused], note].filter(Boolean).join('. '),
         at: places,
       })),
     ),
-    ...listed(isUnused ? 'In a partition, if it is used:' : 'In a partition, unless the project’s own code changes it:', [
+    ...listWithIntro(isUnused ? 'In a partition, if it is used:' : 'In a partition, unless the project’s own code changes it:', [
       { text: `Majority side: ${partition.majority}` },
       { text: `Minority side: ${partition.minority}` },
       { text: `Afterwards: ${partition.heal}` },
     ]),
-    ...listed('Needs (not checked here):', needs),
-    ...(alternatives.length > 0 ? [`Alternatives with stronger guarantees: ${enumerated(alternatives)}.`] : []),
+    ...listWithIntro('Needs (not checked here):', needs),
+    ...(alternatives.length > 0 ? [`Alternatives with stronger guarantees: ${joinWithAnd(alternatives)}.`] : []),
   ];
 }

@@ -1,29 +1,29 @@
 /** The types of the facts from which a review's answers are derived. */
 import type { AtAGlance, Consistency, PartKind } from '../libraries/part';
 import type { Severity } from '../lint/rule';
-import type { Evidence } from '../project/evidence';
+import type { ClusterEvidence } from '../project/evidence';
 import type { Check, Row } from '../project/formation/model';
 import type { Environment } from '../project/project';
+import type { FileLine } from './analysed-project';
 import type { GuardKind } from './custom/guards';
 import type { FoundDiscovery } from './discovery';
-import type { Spot } from './reading';
 import type { Sides } from './sides';
-import type { Unused } from './unused';
-import type { Wrapper } from './wrapped';
+import type { UnusedReason } from './unused';
+import type { WrappingDependency } from './wrapped';
 
 /** A file that was not fully analysed, so the review may miss some of its content. */
-export interface UncheckedFile extends Spot {
+export interface UncheckedFile extends FileLine {
   readonly cause: string;
 }
 
-export interface ReviewFinding extends Spot {
+export interface ReviewFinding extends FileLine {
   readonly rule: string;
   readonly severity: Severity;
   readonly message: string;
   /** The severity that the finding would have in a cluster. Set if it was lowered because no file proves one. */
   readonly inCluster?: Severity;
   /** The reason why the finding's code counts as unused, which excludes it from the risk rating. */
-  readonly unused?: Unused;
+  readonly unused?: UnusedReason;
   /** Whether the duration in a clock finding is used only in logs or metrics. */
   readonly isOnlyLogged?: true;
 }
@@ -36,13 +36,13 @@ export interface ReviewedPart {
   /** The detected instances. Empty if the part is known only from findings. */
   readonly items: readonly {
     readonly name: string;
-    readonly places: readonly Spot[];
+    readonly places: readonly FileLine[];
     readonly note?: string;
     readonly isCaveat?: true;
-    readonly unused?: Unused;
+    readonly unused?: UnusedReason;
   }[];
   /** Set where all items are unused. The part then has no `consistency`. */
-  readonly unused?: Unused;
+  readonly unused?: UnusedReason;
   /** Whether each node runs an independent instance, such as Horde without `members`. */
   readonly isPerNode?: true;
   readonly partition: PartKind['partition'];
@@ -57,42 +57,42 @@ export interface ReviewedPart {
 }
 
 export interface ReviewedCluster {
-  readonly evidence: Evidence;
+  readonly evidence: ClusterEvidence;
   /** The `"cluster"` setting of `.netsplit.json`. */
   readonly declared?: boolean;
-  readonly signs: readonly (Spot & { readonly what: string })[];
-  readonly package?: Spot;
-  readonly elixir?: Spot & { readonly requirement: string };
-  readonly otp?: Spot & { readonly major: number };
-  readonly libraries: readonly (Partial<Spot> & { readonly name: string; readonly version?: string; readonly modelled: boolean })[];
+  readonly signs: readonly (FileLine & { readonly what: string })[];
+  readonly package?: FileLine;
+  readonly elixir?: FileLine & { readonly requirement: string };
+  readonly otp?: FileLine & { readonly major: number };
+  readonly libraries: readonly (Partial<FileLine> & { readonly name: string; readonly version?: string; readonly modelled: boolean })[];
   readonly discovery: readonly FoundDiscovery[];
-  readonly topologies: readonly (Spot & {
+  readonly topologies: readonly (FileLine & {
     readonly name: string;
     readonly condition?: string;
     readonly strategy?: string;
     readonly environment?: Environment;
   })[];
   /** The calls with which the project connects nodes itself, such as `Node.connect/1`. */
-  readonly connects: readonly Spot[];
+  readonly connects: readonly FileLine[];
   /** The VM and release settings that affect distribution. Cookie values are omitted. */
-  readonly distribution: readonly (Spot & { readonly name: string; readonly value?: string })[];
+  readonly distribution: readonly (FileLine & { readonly name: string; readonly value?: string })[];
   /** `net_ticktime` in seconds, if it is set to the same number everywhere. */
   readonly tickSeconds?: number;
-  readonly setsTick?: Spot;
+  readonly setsTick?: FileLine;
   /** The setting that disables the automatic full mesh, such as `-hidden`. */
-  readonly notMeshed?: Spot & { readonly name: string };
+  readonly notMeshed?: FileLine & { readonly name: string };
   /** Where the code reads the region that it runs in. */
-  readonly regions?: Spot;
+  readonly regions?: FileLine;
   /** The number of nodes of the largest deployment or list of members. `isOpen`: the files give only a lower bound. */
-  readonly scale?: Spot & {
+  readonly scale?: FileLine & {
     readonly least: number;
     readonly most: number;
     readonly isOpen: boolean;
     /** A qualifier such as `in Docker Compose`, set if this deployment may not represent all of production. */
     readonly where?: string;
   };
-  readonly replicas: readonly (Spot & { readonly count: number; readonly kind: string; readonly name?: string })[];
-  readonly size?: Spot & {
+  readonly replicas: readonly (FileLine & { readonly count: number; readonly kind: string; readonly name?: string })[];
+  readonly size?: FileLine & {
     readonly nodes: number;
     readonly majority: number;
     readonly tolerated: number;
@@ -115,7 +115,7 @@ export interface ReviewFacts {
   /** The distributed components, in the order of `reviewKinds`. */
   readonly parts: readonly ReviewedPart[];
   /** Quorum and fencing checks in the project's code, which may prevent split brain. */
-  readonly guards: readonly (Spot & { readonly kind: GuardKind })[];
+  readonly guards: readonly (FileLine & { readonly kind: GuardKind })[];
   /** Findings about node discovery, connections and cookies. */
   readonly clusterFindings: readonly ReviewFinding[];
   /** Findings that belong to neither the cluster nor a part, such as those on clocks and lost updates. */
@@ -127,23 +127,23 @@ export interface ReviewFacts {
 
 export interface ReviewedDeployment {
   readonly title: string;
-  readonly rows: readonly (Omit<Row, 'place'> & { readonly at?: Spot })[];
+  readonly rows: readonly (Omit<Row, 'place'> & { readonly at?: FileLine })[];
 }
 
-export type ReviewedCheck = Spot & Pick<Check, 'id' | 'message' | 'confirm'>;
+export type ReviewedCheck = FileLine & Pick<Check, 'id' | 'message' | 'confirm'>;
 
-export type Named = Spot & { readonly name: string };
+export type NamedDependency = FileLine & { readonly name: string };
 
 export interface Scope {
   /** Dependencies that may coordinate nodes, but that no library file describes. */
-  readonly uncovered: readonly Named[];
+  readonly uncovered: readonly NamedDependency[];
   /** Known cluster libraries that the project depends on, but for which no use was detected. */
-  readonly unrecognised: readonly Named[];
+  readonly unrecognised: readonly NamedDependency[];
   /** Dependencies that bring a distributed library with them. */
-  readonly wrappers: readonly Wrapper[];
+  readonly wrappers: readonly WrappingDependency[];
   /** Clients of services that may hold shared state. */
-  readonly services: readonly Named[];
-  readonly pathDependencies: readonly (Named & { readonly isRead: boolean })[];
+  readonly services: readonly NamedDependency[];
+  readonly pathDependencies: readonly (NamedDependency & { readonly isRead: boolean })[];
   /** The searches that exceeded their step budget. */
   readonly stopped: readonly string[];
 }

@@ -5,11 +5,11 @@ import { rowsOf, shownDeployments, titleOf } from '../project/formation/rows';
 import type { ProjectFacts } from '../project/project';
 import { code } from '../text/markdown';
 import { contains } from '../text/positions';
-import { enumerated } from '../text/words';
+import { joinWithAnd } from '../text/words';
+import type { AnalysedProject } from './analysed-project';
 import type { FoundDiscovery } from './discovery';
 import type { ReviewedCheck, ReviewedCluster, ReviewedDeployment } from './facts';
 import { placeOf } from './points';
-import type { Reading } from './reading';
 
 /**
  * Returns the display rows of each deployment. The formation model ignores path dependencies, so if it found no discovery, the review's own
@@ -44,13 +44,13 @@ export function checksOf(project: ProjectFacts): readonly ReviewedCheck[] {
   const { checks, deployments: all } = formationOf(project);
   return checks.map(({ id, message, confirm, place, deployments }) => {
     const titles = all.filter((_, index) => deployments.includes(index)).map(titleOf);
-    const scoped = titles.length > 0 && titles.length < all.length ? `For ${enumerated(titles)}: ${message}` : message;
+    const scoped = titles.length > 0 && titles.length < all.length ? `For ${joinWithAnd(titles)}: ${message}` : message;
     return { ...placeOf(place), id, message: scoped, confirm };
   });
 }
 
 /** Returns the project's topologies, skipping config entries that only add options to one defined elsewhere. */
-export function topologiesOf({ project, spotOf }: Reading): ReviewedCluster['topologies'] {
+export function topologiesOf({ project, spotOf }: AnalysedProject): ReviewedCluster['topologies'] {
   const { topologies } = project;
   const modelled = formationOf(project).deployments[0]?.discovery ?? [];
   return topologies.flatMap((topology) => {

@@ -1,12 +1,12 @@
 /** Short labels and representative locations for a review's components. */
 
-import { capital, continued } from '../text/words';
+import { capitalize, lowercaseFirst } from '../text/words';
+import type { FileLine } from './analysed-project';
 import type { ReviewedPart } from './facts';
 import { placesOf } from './points';
-import type { Spot } from './reading';
 
 /** Replacements for long headings, by kind id. */
-const labels: Readonly<Record<string, string>> = {
+const shortLabels: Readonly<Record<string, string>> = {
   decision: 'custom elections and quorums',
   'visible-election': 'choice among visible nodes',
   'guarded-election': 'leader choice beside a quorum check',
@@ -26,20 +26,20 @@ const labels: Readonly<Record<string, string>> = {
 };
 
 /** Matches headings that can be lower-cased mid-sentence. Other headings start with a library name. */
-const commonWord = /^(?:Calls|Custom|Database|Distributed|Leases|Local|Locks|Node|Rate|Replicated) /;
+const lowercasableHeading = /^(?:Calls|Custom|Database|Distributed|Leases|Local|Locks|Node|Rate|Replicated) /;
 
 /** Returns the part's label for use mid-sentence. A part with a `premise` keeps its full, more cautious heading. */
 const phraseOf = ({ kind, heading, premise }: ReviewedPart): string =>
-  (premise ? undefined : labels[kind]) ?? (commonWord.test(heading) ? continued(heading) : heading);
+  (premise ? undefined : shortLabels[kind]) ?? (lowercasableHeading.test(heading) ? lowercaseFirst(heading) : heading);
 
-export const labelOf = (part: ReviewedPart): string => capital(phraseOf(part));
+export const labelOf = (part: ReviewedPart): string => capitalize(phraseOf(part));
 
 export const labelsOf = (parts: readonly ReviewedPart[]): string => parts.map(phraseOf).join(', ');
 
 export const isBenchmark = (path: string): boolean => /(?:^|\/)bench(?:marks?)?\//.test(path);
 
-const isAside = ({ path }: Spot): boolean => !/^(?:lib|apps)\//.test(path) || isBenchmark(path);
+const isOutsideAppCode = ({ path }: FileLine): boolean => !/^(?:lib|apps)\//.test(path) || isBenchmark(path);
 
 /** Returns the part's locations, with the application's own code before path dependencies and benchmarks. */
-export const mainPlacesOf = (part: ReviewedPart): readonly Spot[] =>
-  [...placesOf(part)].sort((a, b) => Number(isAside(a)) - Number(isAside(b)));
+export const mainPlacesOf = (part: ReviewedPart): readonly FileLine[] =>
+  [...placesOf(part)].sort((a, b) => Number(isOutsideAppCode(a)) - Number(isOutsideAppCode(b)));

@@ -1,13 +1,13 @@
 /** Renders a review as Markdown. Names from the project are escaped, so they are never interpreted as markup. */
-import { bullets, codeSpan, joinLines, numbered, proseMarkdown, table } from '../text/markdown';
+import { bullets, codeSpan, joinLines, numberedList, proseMarkdown, table } from '../text/markdown';
 import type { Action } from './actions';
+import type { FileLine } from './analysed-project';
 import type { Cut } from './cut';
 import type { ReviewDocument, Section } from './document';
 import type { ReviewedDeployment } from './facts';
 import type { Answer, Point } from './points';
-import type { Spot } from './reading';
 
-type ShowPlace = (spot: Spot) => string;
+type ShowPlace = (spot: FileLine) => string;
 
 const plainPlace: ShowPlace = ({ path, line }) => codeSpan(`${path}:${line}`);
 
@@ -26,7 +26,7 @@ export function reviewMarkdown(
   return joinLines([
     `# ${proseMarkdown(title)}`,
     '',
-    ...(terminalRows ? [] : firstLines(document, place)),
+    ...(terminalRows ? [] : verdictAndActionLines(document, place)),
     ...(cut.rows.length > 0
       ? [
           `## In a partition: ${cut.caption}`,
@@ -38,7 +38,7 @@ export function reviewMarkdown(
     ...(others ? [`On each node: ${proseMarkdown(others)}.`, ''] : []),
     ...answers.flatMap((answer) => briefLines(answer, place, whole)),
     ...(whole ? evidenceLines(document, place) : ['More: `netsplit review --evidence`.', '']),
-    ...(terminalRows ? ['## Verdict', '', ...firstLines(document, place)] : []),
+    ...(terminalRows ? ['## Verdict', '', ...verdictAndActionLines(document, place)] : []),
   ]);
 }
 
@@ -46,13 +46,13 @@ export function reviewMarkdown(
 export function answersMarkdown(document: ReviewDocument): string {
   const answers = document.answers.map((answer) => ({ ...(answer.points[0] && { brief: answer.points[0] }), ...answer }));
   return joinLines([
-    ...firstLines(document, plainPlace),
+    ...verdictAndActionLines(document, plainPlace),
     ...answers.flatMap((answer) => briefLines(answer, plainPlace)),
     'More: `netsplit review --evidence`.',
   ]);
 }
 
-function firstLines({ verdict, actions }: ReviewDocument, place: ShowPlace): readonly string[] {
+function verdictAndActionLines({ verdict, actions }: ReviewDocument, place: ShowPlace): readonly string[] {
   const item = ({ title, why, fix, command, at, rule }: Action): string =>
     [
       `**${proseMarkdown(title)}** (${place(at)})${rule ? ` ${codeSpan(rule)}` : ''}`,
@@ -60,7 +60,7 @@ function firstLines({ verdict, actions }: ReviewDocument, place: ShowPlace): rea
       proseMarkdown(fix),
       ...(command ? [codeSpan(command)] : []),
     ].join('\n   ');
-  return [`**${proseMarkdown(verdict.text)}**`, '', ...(actions.length > 0 ? ['## Do first', '', ...numbered(actions.map(item))] : [])];
+  return [`**${proseMarkdown(verdict.text)}**`, '', ...(actions.length > 0 ? ['## Do first', '', ...numberedList(actions.map(item))] : [])];
 }
 
 function cutTable({ head, rows }: Cut, place: ShowPlace): readonly string[] {
@@ -113,10 +113,10 @@ function sectionLines({ title, blocks }: Section, place: ShowPlace): readonly st
 }
 
 /** The maximum number of locations per point when the evidence is not shown. */
-const mostPlaces = 3;
+const maxPlacesShown = 3;
 
 function pointLine({ text, at = [], severity, rule }: Point, place: ShowPlace, whole: boolean): string {
-  const places = (whole ? at : at.slice(0, mostPlaces)).map(place);
+  const places = (whole ? at : at.slice(0, maxPlacesShown)).map(place);
   const more = at.length > places.length ? [`${at.length - places.length} more`] : [];
   return [
     ...(severity === undefined ? [] : [`**${severity}**`]),

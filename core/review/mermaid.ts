@@ -1,6 +1,6 @@
 /** Renders a review as a Mermaid flowchart of each part's behaviour on both sides of a partition. */
 
-import { continued } from '../text/words';
+import { lowercaseFirst } from '../text/words';
 import type { ReviewedPart } from './facts';
 import type { Review } from './review';
 
@@ -25,6 +25,6 @@ export function reviewMermaid({ project, cluster, parts }: Review): string {
 }
 
 function label(of: string | ReviewedPart, side?: 0 | 1): string {
-  const text = typeof of === 'string' ? of : `${of.heading}: ${continued(of.glance[side ?? 0])}`;
+  const text = typeof of === 'string' ? of : `${of.heading}: ${lowercaseFirst(of.glance[side ?? 0])}`;
   return text.replace(/[`\r\n]/g, '').replace(/["<>&#;]/g, (unit) => `#${unit.charCodeAt(0)};`);
 }

@@ -3,17 +3,17 @@
 import { groupBy } from '../elixir/facts';
 import { declaredKinds, partKinds } from '../libraries/kinds';
 import { type PartKind, purposes } from '../libraries/part';
-import { purposeOf } from '../lint/local-on-purpose';
-import { definerOf, filled, findParts, holds, type Part } from '../project/parts';
+import { localStoreCommentAt } from '../lint/local-on-purpose';
+import { anyConditionHolds, definerOf, fillTemplate, findParts, type Part } from '../project/parts';
 import { contains, type Place } from '../text/positions';
-import { continued } from '../text/words';
+import { lowercaseFirst } from '../text/words';
+import type { AnalysedProject, FileLine } from './analysed-project';
 import { resyncedCopy, syncedCopy } from './custom/copies';
-import { customKinds, sightingsOf } from './custom/index';
+import { customKinds, findCustomComponents } from './custom/index';
 import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
-import { bySeverity } from './points';
-import type { Reading, Spot } from './reading';
+import { sortBySeverity } from './points';
 import { sidesOf } from './sides';
-import { isNeverStarted, isOnlyStarted, type Unused, unusedCode, unusedTexts } from './unused';
+import { isNeverStarted, isOnlyStarted, type UnusedReason, unusedTexts, whyCodeIsUnused } from './unused';
 
 /** All library and custom kinds, in display order. */
 export const reviewKinds: readonly PartKind[] = [...partKinds, ...customKinds].sort(
@@ -24,7 +24,7 @@ export const reviewKinds: readonly PartKind[] = [...partKinds, ...customKinds].s
 interface Component {
   readonly kind: PartKind;
   readonly name: string;
-  readonly at: Spot;
+  readonly at: FileLine;
   readonly note?: string | undefined;
   readonly isCaveat?: true | undefined;
   /** Whether this occurrence fails its kind's `unproven.unless` condition. */
@@ -32,7 +32,7 @@ interface Component {
   readonly isPerNode?: true | undefined;
   readonly isLocalOnPurpose?: boolean;
   readonly isSetup?: true | undefined;
-  readonly unused?: Unused | undefined;
+  readonly unused?: UnusedReason | undefined;
   /** Overrides the kind's text for what happens after the partition heals. */
   readonly heal?: readonly [full: string, brief: string] | undefined;
 }
@@ -42,7 +42,7 @@ interface Component {
  * budget.
  */
 export function componentsOf(
-  readings: readonly Reading[],
+  readings: readonly AnalysedProject[],
   mayUse: (kind: PartKind) => boolean,
 ): {
   readonly components: readonly Component[];
@@ -54,51 +54,51 @@ export function componentsOf(
   const components = readings.flatMap((reading) => {
     const { project, spotOf } = reading;
     const parts = declaredKinds.flatMap((kind) => findParts(kind, { project }));
-    const found = sightingsOf(project.code);
+    const found = findCustomComponents(project.code);
     for (const search of found.stopped) stopped.add(search);
-    for (const guard of found.guards) if (!unusedCode(guard, reading)) guards.push({ kind: guard.kind, ...spotOf(guard) });
+    for (const guard of found.guards) if (!whyCodeIsUnused(guard, reading)) guards.push({ kind: guard.kind, ...spotOf(guard) });
     const synced = new Set(found.sightings.flatMap(({ kind, name }) => (kind === syncedCopy || kind === resyncedCopy ? name : [])));
     const byPath = groupBy(parts, ({ path }) => path);
     const isListed = (kind: PartKind, { path, range }: Place): boolean =>
       byPath.get(path)?.some((part) => part.kind.id === kind.id && contains(range, part.range)) ?? false;
-    const unusedOf = (part: Part): Unused | undefined => {
+    const unusedOf = (part: Part): UnusedReason | undefined => {
       if (part.kind.id === 'repo' && isNeverStarted(part, readings)) return 'not started';
-      const unused = unusedCode(part, reading, part.trace.use ?? part.trace.child);
+      const unused = whyCodeIsUnused(part, reading, part.trace.use ?? part.trace.child);
       return unused !== 'not in production' && !mayUse(part.kind) && isOnlyStarted(part, reading, readings) ? 'only started' : unused;
     };
     return [
       ...parts
         .filter(({ kind, name }) => kind.purpose !== 'cache' || !synced.has(name))
-        .map((part) => withUse(componentOf(part, reading), unusedOf(part))),
+        .map((part) => markUnused(componentOf(part, reading), unusedOf(part))),
       ...found.sightings.flatMap(({ kind, name, note, ...place }) =>
-        isListed(kind, place) ? [] : withUse({ kind, name, note, at: spotOf(place) }, unusedCode(place, reading)),
+        isListed(kind, place) ? [] : markUnused({ kind, name, note, at: spotOf(place) }, whyCodeIsUnused(place, reading)),
       ),
     ];
   });
   return { components, guards, stopped: [...stopped] };
 }
 
-function componentOf(part: Part, { project, spotOf }: Reading): Component {
-  const own = part.kind.cases?.find(({ when }) => holds(when, part, { project }));
+function componentOf(part: Part, { project, spotOf }: AnalysedProject): Component {
+  const own = part.kind.cases?.find(({ when }) => anyConditionHolds(when, part, { project }));
   const definer = (own && 'defines' in own.when && definerOf(own.when.defines, project.code)) || '';
-  const purpose = purposeOf(project.code, part, part.name);
+  const purpose = localStoreCommentAt(project.code, part, part.name);
   const intent = purpose && `Local on purpose${purpose.reason ? `: ${purpose.reason}` : ''}`;
   return {
     kind: part.kind,
     name: part.name,
     at: spotOf(part),
-    note: filled(own?.note ?? '', part) || intent,
+    note: fillTemplate(own?.note ?? '', part) || intent,
     isLocalOnPurpose: purpose !== undefined,
     isCaveat: own?.isCaveat,
     isPerNode: own?.isPerNode,
     isSetup: part.trace.isSetup,
-    isUnproven: part.kind.unproven && !holds(part.kind.unproven.unless, part, { project }),
+    isUnproven: part.kind.unproven && !anyConditionHolds(part.kind.unproven.unless, part, { project }),
     heal: own?.heal && [own.heal[0].replace('{definer}', definer), own.heal[1]],
   };
 }
 
 /** The display text, by kind id, of components that imply a cluster even without a cluster library or `:rpc`. */
-const signs: Readonly<Record<string, string>> = {
+const clusterSignByKind: Readonly<Record<string, string>> = {
   'global-name': '{:global, name}',
   'remote-call': 'calls to other nodes',
   'visible-election': 'a leader among the visible nodes',
@@ -108,13 +108,13 @@ const signs: Readonly<Record<string, string>> = {
 
 export function componentSignsOf(components: readonly Component[]): ReviewedCluster['signs'] {
   return components.flatMap(({ kind, at }) => {
-    const what = signs[kind.id];
+    const what = clusterSignByKind[kind.id];
     return what === undefined ? [] : { ...at, what };
   });
 }
 
 /** Marks a component as unused. `no caller` only adds a note, since the module may be new or be called from another application. */
-function withUse(component: Component, unused: Unused | undefined): Component {
+function markUnused(component: Component, unused: UnusedReason | undefined): Component {
   if (unused !== 'no caller') return { ...component, unused };
   return { ...component, note: [unusedTexts[unused], component.note].filter(Boolean).join('. ') };
 }
@@ -133,14 +133,14 @@ export function partOf(kind: PartKind, components: readonly Component[], finding
     heading: unproven?.heading ?? kind.heading,
     ...(unproven && { premise: unproven.premise }),
     items: itemsOf(components),
-    ...(unproven?.instead ?? inPartition(isPerNode ? perNode(kind) : kind, telling)),
+    ...(unproven?.instead ?? partitionBehaviourOf(isPerNode ? asPerNodeKind(kind) : kind, telling)),
     ...(isPerNode && { isPerNode }),
     ...(unused && { unused, glance: [unusedTexts[unused], unusedTexts[unused], 'No effect unless it is used'] }),
     sides: unused ? ['not concerned', 'not concerned'] : sidesOf({ id: kind.id, ...(consistency && { consistency }) }),
     ...(consistency && { consistency }),
     needs: used.length > 0 && used.every(({ isLocalOnPurpose }) => isLocalOnPurpose) ? [] : kind.needs,
     alternatives: kind.alternatives?.map(({ name }) => name) ?? [],
-    findings: bySeverity(findings),
+    findings: sortBySeverity(findings),
   };
 }
 
@@ -156,16 +156,16 @@ function itemsOf(components: readonly Component[]): ReviewedPart['items'] {
   });
 }
 
-const alone = 'Each node has its own, as before';
+const perNodeText = 'Each node has its own, as before';
 
-const perNode = (kind: PartKind): PartKind => ({
+const asPerNodeKind = (kind: PartKind): PartKind => ({
   ...kind,
-  glance: [alone, alone, kind.glance[2]],
-  partition: { ...kind.partition, majority: `${alone}.`, minority: 'The same.' },
+  glance: [perNodeText, perNodeText, kind.glance[2]],
+  partition: { ...kind.partition, majority: `${perNodeText}.`, minority: 'The same.' },
 });
 
 /** Returns the kind's partition behaviour, with the components' `heal` overrides applied. */
-function inPartition({ partition, glance }: PartKind, components: readonly Component[]): Pick<PartKind, 'partition' | 'glance'> {
+function partitionBehaviourOf({ partition, glance }: PartKind, components: readonly Component[]): Pick<PartKind, 'partition' | 'glance'> {
   const [heal, brief] = components.find((each) => each.heal)?.heal ?? [];
   if (heal === undefined || brief === undefined) return { partition, glance };
   // If a registry's setup has an override, ignore the names registered in it: they behave as the registry does.
@@ -173,12 +173,12 @@ function inPartition({ partition, glance }: PartKind, components: readonly Compo
   const isForAll = deciding.every((each) => each.heal?.[0] === heal);
   return {
     partition: { ...partition, heal: isForAll ? heal : `${heal} For the others: ${partition.heal}` },
-    glance: [glance[0], glance[1], isForAll ? brief : `${brief}, or ${continued(glance[2])}`],
+    glance: [glance[0], glance[1], isForAll ? brief : `${brief}, or ${lowercaseFirst(glance[2])}`],
   };
 }
 
 /** Returns the part without its unused items, or an empty list if all of it is unused. */
-export function inUse(part: ReviewedPart): readonly ReviewedPart[] {
+export function withoutUnusedItems(part: ReviewedPart): readonly ReviewedPart[] {
   const items = part.items.filter(({ unused }) => !unused);
   return part.unused || (items.length === 0 && part.findings.every(({ unused }) => unused)) ? [] : [{ ...part, items }];
 }

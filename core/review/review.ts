@@ -4,18 +4,18 @@ import { packageOf } from '../libraries/functions';
 import { partKinds } from '../libraries/kinds';
 import type { PartKind } from '../libraries/part';
 import type { Rule, Severity } from '../lint/rule';
-import { runsSeveral } from '../project/evidence';
+import { runsMultipleInstances } from '../project/evidence';
 import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
 import type { Range } from '../text/positions';
+import { type AnalysedProject, createLineLocator, type FileLine } from './analysed-project';
 import { type Conclusions, conclusionsOf } from './answers';
 import { clusterOf } from './cluster';
 import type { ReviewedPart, ReviewFacts, ReviewFinding, UncheckedFile } from './facts';
 import { checksOf, deploymentsOf } from './formation';
 import { isOnlyLogged } from './logged';
 import { componentSignsOf, componentsOf, partOf, reviewKinds } from './parts';
-import { bySeverity } from './points';
-import { type Reading, type Spot, spotsIn } from './reading';
+import { sortBySeverity } from './points';
 import { scopeOf } from './scope';
 import { wrappersOf } from './wrapped';
 
@@ -32,7 +32,7 @@ export interface ProjectFinding {
 
 export interface PathDependency {
   readonly name: string;
-  readonly declared: Spot;
+  readonly declared: FileLine;
   /** Absent if the dependency could not be loaded. `folder` is relative to the project root. */
   readonly found?: { readonly folder: string; readonly project: ProjectFacts };
 }
@@ -66,11 +66,11 @@ const clusterRules =
 /** Reviews a project. Works on incomplete input: unknown facts are omitted. */
 export function reviewProject(input: ReviewInput): Review {
   const { project, name, findings, textOf, unchecked = [], pathDependencies = [] } = input;
-  const own: Reading = { project, spotOf: spotsIn(textOf) };
+  const own: AnalysedProject = { project, spotOf: createLineLocator(textOf) };
   const readings = [
     own,
-    ...pathDependencies.flatMap(({ name: dependency, found }): Reading[] =>
-      found ? [{ project: found.project, dependency, spotOf: spotsIn(found.project.textOf, found.folder) }] : [],
+    ...pathDependencies.flatMap(({ name: dependency, found }): AnalysedProject[] =>
+      found ? [{ project: found.project, dependency, spotOf: createLineLocator(found.project.textOf, found.folder) }] : [],
     ),
   ];
   const wrappers = wrappersOf(readings);
@@ -85,11 +85,11 @@ export function reviewProject(input: ReviewInput): Review {
   const cluster = clusterOf(own, readings, input.cluster, [...componentSignsOf(all), ...elections]);
   const isCluster = cluster.evidence === 'signs';
   const components = all
-    .filter(({ kind }) => !kind.onlyInCluster || cluster.evidence !== 'none' || runsSeveral(project))
+    .filter(({ kind }) => !kind.onlyInCluster || cluster.evidence !== 'none' || runsMultipleInstances(project))
     // Skip elections in files with an `election-*` finding, which the `decision` kind already lists.
     .filter(({ kind, at }) => !/^(?:own|guarded)-election$/.test(kind.id) || !elections.some(({ path }) => path === at.path));
   const present = new Set(components.map(({ kind }) => kind.id));
-  const placed = findings.map((finding) => ({ home: sectionOf(finding.rule.id, present), finding: reviewed(finding, own) }));
+  const placed = findings.map((finding) => ({ home: sectionOf(finding.rule.id, present), finding: toReviewFinding(finding, own) }));
   const at = (home: string): readonly ReviewFinding[] => placed.flatMap((one) => (one.home === home ? one.finding : []));
   const [app] = project.apps;
   const isDeployed = isCluster && !cluster.package;
@@ -103,8 +103,8 @@ export function reviewProject(input: ReviewInput): Review {
       return ofKind.length === 0 && told.length === 0 ? [] : [partOf(kind, ofKind, told)];
     }),
     guards,
-    clusterFindings: bySeverity(at('cluster')),
-    otherFindings: bySeverity(at('other')),
+    clusterFindings: sortBySeverity(at('cluster')),
+    otherFindings: sortBySeverity(at('other')),
     scope: scopeOf(readings, present, {
       pathDependencies: pathDependencies.map(({ name: each, declared, found }) => ({
         name: each,
@@ -133,7 +133,7 @@ function sectionOf(rule: string, present: ReadonlySet<string>): string {
   return partKinds.find(({ id }) => present.has(id) && id.split('-')[0] === kind.split('-')[0])?.id ?? 'other';
 }
 
-function reviewed(finding: ProjectFinding, reading: Reading): ReviewFinding {
+function toReviewFinding(finding: ProjectFinding, reading: AnalysedProject): ReviewFinding {
   const { rule, severity, message, loweredFrom } = finding;
   const unused = exclusionOf(reading.project.code, reading.project, finding) && 'not in production';
   return {

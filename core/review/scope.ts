@@ -5,21 +5,21 @@ import { packageOf } from '../libraries/functions';
 import { coordinating } from '../libraries/others';
 import { redisModules } from '../libraries/redis';
 import { code } from '../text/markdown';
-import { enumerated } from '../text/words';
+import { joinWithAnd } from '../text/words';
+import { type AnalysedProject, productionDependencies } from './analysed-project';
 import { hasRedisClient, onlyParsesRedis } from './custom/redis-use';
-import type { Named, ReviewFacts, Scope } from './facts';
+import type { NamedDependency, ReviewFacts, Scope } from './facts';
 import { type Answer, type Point, placeOf } from './points';
-import { type Reading, runningDependencies } from './reading';
-import { mayHoldState, type Wrapper } from './wrapped';
+import { mayHoldState, type WrappingDependency } from './wrapped';
 
 /** `present` holds the ids of the part kinds that were found. */
 export function scopeOf(
-  readings: readonly Reading[],
+  readings: readonly AnalysedProject[],
   present: ReadonlySet<string>,
   known: Pick<Scope, 'pathDependencies' | 'stopped' | 'wrappers'>,
 ): Scope {
   const local = new Set(known.pathDependencies.map(({ name }) => name));
-  const all = runningDependencies(readings).filter(({ name }) => !local.has(name));
+  const all = productionDependencies(readings).filter(({ name }) => !local.has(name));
   const named = (holds: (name: string) => unknown) => all.flatMap(({ name, at }) => (holds(name) ? { name, ...at } : []));
   const isOnlyParser = (name: string): boolean =>
     redisModules.packages.includes(name) &&
@@ -42,15 +42,15 @@ export function isModelled(dependency: string): boolean {
   return Boolean(discovery ?? transport ?? file?.parts ?? file?.functions?.some(([, does]) => does === 'runs on other nodes'));
 }
 
-const namesOf = (all: readonly Named[]): string => enumerated(all.map(({ name }) => code(name)));
+const namesOf = (all: readonly NamedDependency[]): string => joinWithAnd(all.map(({ name }) => code(name)));
 
 /** Returns a sentence naming unanalysed code that could change an answer, or an empty string if there is none. */
-export function gapOf({ scope, unchecked }: ReviewFacts): string {
+export function coverageGapText({ scope, unchecked }: ReviewFacts): string {
   const wrapped = scope.wrappers
     .filter(mayHoldState)
     .map(
       ({ name, requires, isPresumed }) =>
-        `${enumerated(requires.map(code))} (through ${isPresumed ? 'a Git dependency, if still used' : code(name)})`,
+        `${joinWithAnd(requires.map(code))} (through ${isPresumed ? 'a Git dependency, if still used' : code(name)})`,
     );
   const unread = [...scope.uncovered, ...scope.pathDependencies.filter(({ isRead }) => !isRead)];
   const gaps = [
@@ -62,10 +62,10 @@ export function gapOf({ scope, unchecked }: ReviewFacts): string {
   return unchecked || scope.stopped.length > 0 ? 'Unknown for the code that was not fully checked.' : '';
 }
 
-export function wrapperPoints(wrappers: readonly Wrapper[]): readonly Point[] {
+export function wrapperPoints(wrappers: readonly WrappingDependency[]): readonly Point[] {
   const groups = groupBy(wrappers, ({ requires, isPresumed }) => `${isPresumed} ${requires}`);
   return [...groups.values()].map((all) => {
-    const libraries = enumerated(all[0]?.requires.map(code) ?? []);
+    const libraries = joinWithAnd(all[0]?.requires.map(code) ?? []);
     const text = all[0]?.isPresumed
       ? `\`mix.lock\` has ${libraries}, which may be left over or come from Git dependencies that were not read: ${namesOf(all)}.`
       : `\`mix.lock\` shows ${libraries} behind ${namesOf(all)}, whose code was not read.`;
@@ -74,7 +74,7 @@ export function wrapperPoints(wrappers: readonly Wrapper[]): readonly Point[] {
 }
 
 export function scopeAnswer({ wrappers, uncovered, unrecognised, services, pathDependencies, stopped }: Scope): Answer {
-  const about = (all: readonly Named[], text: (names: string) => string) =>
+  const about = (all: readonly NamedDependency[], text: (names: string) => string) =>
     all.length > 0 ? [{ text: text(namesOf(all)), at: all.map(placeOf) }] : [];
   const [read, unread] = [pathDependencies.filter(({ isRead }) => isRead), pathDependencies.filter(({ isRead }) => !isRead)];
   const unrated = [
@@ -84,7 +84,7 @@ export function scopeAnswer({ wrappers, uncovered, unrecognised, services, pathD
     ...unread,
     ...wrappers.filter((each) => mayHoldState(each) && !each.isPresumed),
   ];
-  const names = enumerated([...new Set(unrated.map(({ name }) => code(name))), ...stopped]);
+  const names = joinWithAnd([...new Set(unrated.map(({ name }) => code(name))), ...stopped]);
   return {
     id: 'scope',
     title: 'Scope',
@@ -103,7 +103,7 @@ export function scopeAnswer({ wrappers, uncovered, unrecognised, services, pathD
       ...about(services, (names) => `Not rated: any data or messages behind ${names}.`),
       ...about(read, (names) => `Path dependencies searched for discovery and components, but not checked by the rules: ${names}.`),
       ...about(unread, (names) => `Path dependencies that are missing or outside the repository: ${names}.`),
-      ...(stopped.length > 0 ? [{ text: `The code is too complex for the search for ${enumerated(stopped)}.` }] : []),
+      ...(stopped.length > 0 ? [{ text: `The code is too complex for the search for ${joinWithAnd(stopped)}.` }] : []),
     ],
   };
 }

@@ -12,32 +12,32 @@ export type Side =
 
 export type Sides = readonly [majority: Side, minority: Side];
 
-const both = (side: Side): Sides => [side, side];
+const onBothSides = (side: Side): Sides => [side, side];
 
-const byConsistency: Readonly<Record<Consistency, Sides>> = {
+const sidesByConsistency: Readonly<Record<Consistency, Sides>> = {
   majority: ['goes on', 'refuses'],
-  outside: both('if it reaches the service'),
-  lease: both('if it reaches the service'),
-  merged: both('goes on'),
-  'one-per-side': both('one of its own'),
-  unmerged: both('goes on'),
+  outside: onBothSides('if it reaches the service'),
+  lease: onBothSides('if it reaches the service'),
+  merged: onBothSides('goes on'),
+  'one-per-side': onBothSides('one of its own'),
+  unmerged: onBothSides('goes on'),
 };
 
-const byKind: Readonly<Record<string, Sides>> = {
-  decision: both('one of its own'),
-  'distributed-cache': both('goes on'),
-  ets: both('not concerned'),
-  'horde-quorum': byConsistency.majority,
-  'local-cache': both('not concerned'),
-  'mnesia-local': both('not concerned'),
-  'pubsub-adapter': both('up to the adapter'),
-  'raft-tracked-members': byConsistency.majority,
-  'raft-unawaited': both('goes on'),
-  quantum: both('goes on'),
-  tracker: both('only within itself'),
+const sidesByKind: Readonly<Record<string, Sides>> = {
+  decision: onBothSides('one of its own'),
+  'distributed-cache': onBothSides('goes on'),
+  ets: onBothSides('not concerned'),
+  'horde-quorum': sidesByConsistency.majority,
+  'local-cache': onBothSides('not concerned'),
+  'mnesia-local': onBothSides('not concerned'),
+  'pubsub-adapter': onBothSides('up to the adapter'),
+  'raft-tracked-members': sidesByConsistency.majority,
+  'raft-unawaited': onBothSides('goes on'),
+  quantum: onBothSides('goes on'),
+  tracker: onBothSides('only within itself'),
 };
 
 /** By default, a kind without a consistency model is assumed to only send messages, which stay on their own side. */
 export function sidesOf({ id, consistency }: Pick<PartKind, 'id' | 'consistency'>): Sides {
-  return byKind[id] ?? (consistency ? byConsistency[consistency] : both('only within itself'));
+  return sidesByKind[id] ?? (consistency ? sidesByConsistency[consistency] : onBothSides('only within itself'));
 }

@@ -2,7 +2,7 @@
 
 import { roleOf } from '../analysis/sources/file-role';
 import { lastPart } from '../analysis/sources/project-sources';
-import { type Code, partsOf } from '../analysis/summaries/project-code';
+import { type Code, nameSegmentsOf } from '../analysis/summaries/project-code';
 import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../elixir/facts';
 import { type Alias, type Call, type Expr, isAtom, keywordValue } from '../elixir/ir';
 import { splitName } from '../libraries/functions';
@@ -13,7 +13,7 @@ import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
 import { startsIn } from '../project/sites';
 import { contains, type Place } from '../text/positions';
-import type { Reading } from './reading';
+import type { AnalysedProject } from './analysed-project';
 
 export const unusedTexts = {
   'only started': 'Started, but no use found',
@@ -22,29 +22,29 @@ export const unusedTexts = {
   'not in production': 'Only in development or tests',
 } as const;
 
-export type Unused = keyof typeof unusedTexts;
+export type UnusedReason = keyof typeof unusedTexts;
 
 /**
  * Returns why the code does not run in production, or undefined if it may. A `use` of `library` is not taken as a sign that a framework
  * calls the module.
  */
-export function unusedCode(place: Place, { project, dependency }: Reading, library?: string): Unused | undefined {
+export function whyCodeIsUnused(place: Place, { project, dependency }: AnalysedProject, library?: string): UnusedReason | undefined {
   if (exclusionOf(project.code, project, place)) return 'not in production';
   // Skip the caller check for libraries and path dependencies, whose callers are in other projects.
-  return dependency === undefined && isApplication(project) && isInUnnamedModule(place, project, library) ? 'no caller' : undefined;
+  return dependency === undefined && isApplication(project) && isInUnreferencedModule(place, project, library) ? 'no caller' : undefined;
 }
 
 /**
  * Matches behaviours whose modules run only if code refers to them. With any other `use` or behaviour, a framework may discover the module.
  */
-const passive = /^(?:GenServer|Agent|Task|(?:Dynamic)?Supervisor|:gen_server|:gen_statem)$/;
+const plainOtpBehaviours = /^(?:GenServer|Agent|Task|(?:Dynamic)?Supervisor|:gen_server|:gen_statem)$/;
 
-function isInUnnamedModule({ path, range }: Place, { code, deploymentFiles }: ProjectFacts, library: string | undefined): boolean {
+function isInUnreferencedModule({ path, range }: Place, { code, deploymentFiles }: ProjectFacts, library: string | undefined): boolean {
   const module = code
     .gatherIn(path, modulesIn)
     .filter((each) => contains(each.range, range))
     .at(-1);
-  if (!module?.isPlain || roleOf(path) !== 'production' || module.adopts.some((used) => used !== library && !passive.test(used)))
+  if (!module?.isPlain || roleOf(path) !== 'production' || module.adopts.some((used) => used !== library && !plainOtpBehaviours.test(used)))
     return false;
   return !code.isNamedElsewhere(module.name) && !deploymentFiles.some(({ text }) => text.includes(module.name));
 }
@@ -58,7 +58,7 @@ const modulesIn = (file: FileFacts) =>
   }));
 
 /** Whether a part only sets up a registry, supervisor or store that no code of the projects uses. */
-export function isOnlyStarted(part: Part, own: Reading, readings: readonly Reading[]): boolean {
+export function isOnlyStarted(part: Part, own: AnalysedProject, readings: readonly AnalysedProject[]): boolean {
   const { trace, given, within, path, range } = part;
   if (!trace.isSetup || !isApplication((readings[0] ?? own).project)) return false;
   const library = trace.child ?? trace.use ?? splitName(part.what).module;
@@ -70,12 +70,14 @@ export function isOnlyStarted(part: Part, own: Reading, readings: readonly Readi
   if (!isUsed(library)) return true;
   // The library is used, but perhaps for another instance. A named child that nothing refers to is unused, unless the code computes names.
   const isChild = own.project.children.get(library)?.some((child) => child.path === path && contains(child.range, range)) ?? false;
-  return name !== undefined && isChild && !codes.some((code) => code.filesWith([computesNames, ...partsOf(library)]).length > 0);
+  return (
+    name !== undefined && isChild && !codes.some((code) => code.filesWith([dynamicNamePattern, ...nameSegmentsOf(library)]).length > 0)
+  );
 }
 
 /** Whether only the configuration names the module of a part, so that no code starts or calls it. */
-export function isNeverStarted({ within, path }: Part, readings: readonly Reading[]): boolean {
-  const isNamed = ({ project }: Reading): boolean =>
+export function isNeverStarted({ within, path }: Part, readings: readonly AnalysedProject[]): boolean {
+  const isNamed = ({ project }: AnalysedProject): boolean =>
     project.children.has(within) ||
     project.code
       .gather([lastPart(within)], referencesIn)
@@ -83,7 +85,7 @@ export function isNeverStarted({ within, path }: Part, readings: readonly Readin
   return readings.slice(0, 1).every(({ project }) => isApplication(project)) && !readings.some(isNamed);
 }
 
-const computesNames = /Module\.(?:safe_)?concat|to_(?:existing_)?atom|:"[^"#\n]{0,200}#\{|which_children/;
+const dynamicNamePattern = /Module\.(?:safe_)?concat|to_(?:existing_)?atom|:"[^"#\n]{0,200}#\{|which_children/;
 
 function refersTo(code: Code, name: string): boolean {
   const word = lastPart(name).replace(/^:/, '');

@@ -1,8 +1,8 @@
 /** The first line of a review: its most severe result. A verdict never claims that a project is safe. */
 
 import type { Tone } from '../picture/look';
-import { inPartition, type Priority } from './actions';
-import { concerning, concernOf } from './concerns';
+import { type Priority, partitionEffectSentence } from './actions';
+import { concernOf, partsWithConcerns } from './concerns';
 import type { ReviewFacts } from './facts';
 
 export interface Verdict {
@@ -14,25 +14,25 @@ export function verdictOf(facts: ReviewFacts, first: Priority | undefined): Verd
   if (!first?.verdict)
     return {
       tone: 'neutral',
-      text: `${first ? 'No error or warning, but something to confirm.' : 'Found nothing to do first.'} ${outlookOf(facts, 2)}`,
+      text: `${first ? 'No error or warning, but something to confirm.' : 'Found nothing to do first.'} ${partitionSummary(facts, 2)}`,
     };
   const { tone, text, isAside } = first.verdict;
-  return { tone, text: isAside || facts.cluster.evidence !== 'signs' ? `${text} ${outlookOf(facts, 1)}` : text };
+  return { tone, text: isAside || facts.cluster.evidence !== 'signs' ? `${text} ${partitionSummary(facts, 1)}` : text };
 }
 
 /** Summarises what a partition would do, naming at most `most` effects. */
-function outlookOf({ cluster, parts }: ReviewFacts, most: number): string {
+function partitionSummary({ cluster, parts }: ReviewFacts, most: number): string {
   if (cluster.evidence !== 'signs')
     return cluster.declared === false || cluster.signs.length > 0 ? 'Reviewed as a single node.' : 'No sign of a cluster was recognised.';
-  const [concern] = concerning(parts).map(concernOf);
-  if (concern) return inPartition(cluster, concern.effect);
+  const [concern] = partsWithConcerns(parts).map(concernOf);
+  if (concern) return partitionEffectSentence(cluster, concern.effect);
   const proven = parts.filter(({ premise }) => !premise);
   const effects = mildEffects.flatMap(([key, effect]) =>
     proven.some(({ kind, consistency }) => kind === key || consistency === key) ? effect : [],
   );
   if (effects.length === 0) return 'What a partition would do is unknown.';
   const gap = parts.every(({ consistency }) => consistency === 'outside');
-  return `${inPartition(cluster, effects.slice(0, most).join(', and '))}${gap ? ' What the nodes send each other was not recognised.' : ''}`;
+  return `${partitionEffectSentence(cluster, effects.slice(0, most).join(', and '))}${gap ? ' What the nodes send each other was not recognised.' : ''}`;
 }
 
 /** Low-risk effects of a partition, keyed by kind id or consistency model. */

@@ -2,10 +2,10 @@
 
 import { packageOf } from '../libraries/functions';
 import { readRequirements } from '../libraries/versions';
-import { type Reading, runningDependencies, type Spot } from './reading';
+import { type AnalysedProject, type FileLine, productionDependencies } from './analysed-project';
 
 /** A direct dependency that pulls in distributed libraries, located at its entry in `mix.exs`. */
-export interface Wrapper extends Spot {
+export interface WrappingDependency extends FileLine {
   readonly name: string;
   readonly requires: readonly string[];
   /**
@@ -20,7 +20,7 @@ function isDistributed(name: string): boolean {
   return Boolean(cluster ?? discovery ?? file?.parts?.some(({ consistency }) => consistency === 'one-per-side'));
 }
 
-export function wrappersOf(readings: readonly Reading[]): readonly Wrapper[] {
+export function wrappersOf(readings: readonly AnalysedProject[]): readonly WrappingDependency[] {
   const locks = readings[0]?.project.deploymentFiles.filter(({ kind, path }) => kind === 'lock' && !path.startsWith('../')) ?? [];
   const locked = new Map(locks.flatMap(({ text }) => [...readRequirements(text)]));
   const behind = (wrapper: string): readonly string[] => {
@@ -36,7 +36,7 @@ export function wrappersOf(readings: readonly Reading[]): readonly Wrapper[] {
   const unexplained = isExplained
     ? []
     : [...new Set(orphans.flatMap((name) => (isDistributed(name) ? name : behind(name))))].filter((name) => !packageOf(name)?.discovery);
-  return runningDependencies(readings).flatMap(({ name, at }): readonly Wrapper[] => {
+  return productionDependencies(readings).flatMap(({ name, at }): readonly WrappingDependency[] => {
     if (isDistributed(name) || !locked.has(name)) return [];
     const isPresumed = locked.get(name) === undefined;
     const requires = isPresumed ? unexplained : behind(name);
@@ -45,4 +45,4 @@ export function wrappersOf(readings: readonly Reading[]): readonly Wrapper[] {
 }
 
 /** Whether the dependency pulls in a library that does more than node discovery. */
-export const mayHoldState = ({ requires }: Wrapper): boolean => requires.some((name) => !packageOf(name)?.discovery);
+export const mayHoldState = ({ requires }: WrappingDependency): boolean => requires.some((name) => !packageOf(name)?.discovery);

@@ -1,26 +1,26 @@
 /** Hovers that explain how a distributed call, child spec or process name behaves in a partition. */
 
-import { countOf } from '../analysis/nodes/visible-nodes';
+import { votingMemberCountOf } from '../analysis/nodes/visible-nodes';
 import { definitionOf } from '../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../elixir/facts';
 import type { Call, Expr, Tuple } from '../elixir/ir';
-import { argumentOf, isUsed, splitName } from '../libraries/functions';
+import { argumentOf, injectsFunctionsOnUse, splitName } from '../libraries/functions';
 import type { Hover } from '../libraries/hover';
 import { libraries } from '../libraries/index';
 import { declaredKinds } from '../libraries/kinds';
 import { majority, toleratedFailures } from '../libraries/quorum';
 import { remoteCall, remoteSend } from '../libraries/rpc';
-import { findParts, holds } from '../project/parts';
+import { anyConditionHolds, findParts } from '../project/parts';
 import type { ProjectFacts } from '../project/project';
 import { type Site, siteOf } from '../project/sites';
-import { clusterNameOf, registrars } from '../project/usage/cluster-names';
+import { clusterNameOf, registerFunctions } from '../project/usage/cluster-names';
 import type { Range } from '../text/positions';
 import type { Lesson } from './lesson';
 
 const hovers = libraries.flatMap((library) => library.hovers ?? []);
 
 /** The file being hovered over, and its project. */
-interface Place {
+interface HoverContext {
   readonly file: FileFacts;
   readonly project: ProjectFacts | undefined;
 }
@@ -32,8 +32,8 @@ export function callLessonAt(file: FileFacts, offset: number, project: ProjectFa
   for (const calls of file.calls.values()) {
     for (const call of calls) {
       if (!isHere(call.callee)) continue;
-      const primitive = primitiveOf(place, call);
-      if (primitive) return lesson(`\`${call.module}.${call.name}\``, wrote(file, call), primitive, membersOf(file, call));
+      const primitive = hoverForCall(place, call);
+      if (primitive) return lesson(`\`${call.module}.${call.name}\``, highlightRange(file, call), primitive, quorumSizeLines(file, call));
     }
   }
   for (const captures of file.captures.values()) {
@@ -57,15 +57,15 @@ function lesson(what: string, range: Range, { split, heal, rules, reference }: H
 }
 
 /** Returns the range to highlight: from the callee to the end of the call, or only the callee if the call spans several lines. */
-function wrote(file: FileFacts, { callee, range }: Call): Range {
+function highlightRange(file: FileFacts, { callee, range }: Call): Range {
   const whole = { start: callee.start, end: range.end };
   return /[\r\n]/.test(file.text.slice(whole.start, whole.end)) ? callee : whole;
 }
 
-function primitiveOf(place: Place, call: Call): Hover | undefined {
+function hoverForCall(place: HoverContext, call: Call): Hover | undefined {
   const { file } = place;
   const name = `${call.module}.${call.name}`;
-  const [known] = [name, ...usedAs(place, call)].flatMap((full) => hoverAt(place, full, call.callee, call.args) ?? []);
+  const [known] = [name, ...injectedFunctionNames(place, call)].flatMap((full) => hoverAt(place, full, call.callee, call.args) ?? []);
   if (known) return known;
   const [target] = call.args;
   if (!target) return undefined;
@@ -74,9 +74,9 @@ function primitiveOf(place: Place, call: Call): Hover | undefined {
 }
 
 /** Maps a call to a function injected by `use` to its library name: `MyApp.Presence.track` to `Phoenix.Presence.track`. */
-function usedAs({ file, project }: Place, { module = '', name }: Call): readonly string[] {
+function injectedFunctionNames({ file, project }: HoverContext, { module = '', name }: Call): readonly string[] {
   const uses = (file.modules.find((def) => def.name === module) ?? project?.code.moduleNamed(module))?.uses ?? [];
-  return uses.flatMap((use) => (isUsed(use.module) ? `${use.module}.${name}` : []));
+  return uses.flatMap((use) => (injectsFunctionsOnUse(use.module) ? `${use.module}.${name}` : []));
 }
 
 /** Whether the target is a cluster-wide name, or a `{name, node}` whose node is not `node()`. */
@@ -89,19 +89,20 @@ function isRemote(file: FileFacts, target: Expr): boolean {
 }
 
 /** Picks the function's hover that fits these arguments and this project. */
-function hoverAt(place: Place, name: string, range: Range, args: readonly Expr[] = []): Hover | undefined {
+function hoverAt(place: HoverContext, name: string, range: Range, args: readonly Expr[] = []): Hover | undefined {
   const all = hovers.filter(({ functions }) => functions.includes(name));
   if (all.length === 0) return undefined;
   const site = siteOf(place.file, name, range, args);
   const plain = all.filter(({ when }) => !when);
   const kinds = plain.length > 1 ? kindsAt(place, site, plain[0]?.part) : [];
   return (
-    all.find(({ when }) => when && holds(when, site, place)) ?? plain.find(({ part = '' }) => kinds.length === 0 || kinds.includes(part))
+    all.find(({ when }) => when && anyConditionHolds(when, site, place)) ??
+    plain.find(({ part = '' }) => kinds.length === 0 || kinds.includes(part))
   );
 }
 
 /** Returns the kind ids of the parts that a site refers to: those created there, else those named by its first argument, else all. */
-function kindsAt(place: Place, { path, range, given }: Site, id: string | undefined): readonly string[] {
+function kindsAt(place: HoverContext, { path, range, given }: Site, id: string | undefined): readonly string[] {
   const kind = declaredKinds.find((each) => [each, ...(each.variants ?? [])].some((variant) => variant.id === id));
   // Skip fallback patterns: they match mere uses, which do not show how the part was created.
   const parts = kind ? findParts({ ...kind, found: (kind.found ?? []).filter(({ isFallback }) => !isFallback) }, place) : [];
@@ -111,16 +112,16 @@ function kindsAt(place: Place, { path, range, given }: Site, id: string | undefi
 }
 
 /** Returns a line on the quorum size, if the call starts a known number of voters. */
-function membersOf(file: FileFacts, call: Call): readonly string[] {
+function quorumSizeLines(file: FileFacts, call: Call): readonly string[] {
   const members = argumentOf(call, 'members');
-  const count = members && countOf(file, members);
+  const count = members && votingMemberCountOf(file, members);
   if (!count) return [];
   const tolerated = toleratedFailures(count);
   return [`**${count} members:** a majority is ${majority(count)}, so ${tolerated === 0 ? 'none' : tolerated} can fail.`];
 }
 
 /** Returns the hover for a child spec such as `{Horde.Registry, options}`, if `offset` is on its module. */
-function childAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined {
+function childAt(place: HoverContext, tuple: Tuple, offset: number): Lesson | undefined {
   const [module, options] = tuple.items;
   if (module?.kind !== 'alias' || !options || tuple.items.length !== 2 || module.range.end < offset) return undefined;
   const primitive = hoverAt(place, `${module.name}.child_spec`, module.range, [options]);
@@ -128,11 +129,11 @@ function childAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined
 }
 
 /** Returns the hover for a process name such as `{:global, term}` or `{:via, Horde.Registry, term}`, unless `offset` is inside `term`. */
-function nameAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined {
+function nameAt(place: HoverContext, tuple: Tuple, offset: number): Lesson | undefined {
   const { file } = place;
   const name = clusterNameOf(file, tuple);
   if (!name || name.at !== tuple || name.term.range.start < offset || !isName(file, tuple)) return undefined;
-  const primitive = hoverAt(place, registrars.find((full) => splitName(full).module === name.registry) ?? '', tuple.range);
+  const primitive = hoverAt(place, registerFunctions.find((full) => splitName(full).module === name.registry) ?? '', tuple.range);
   return primitive && lesson(`A name registered in \`${name.registry}\``, tuple.range, primitive);
 }
 

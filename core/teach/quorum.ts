@@ -1,26 +1,26 @@
 /** The hover for a quorum calculation or comparison: a table of the majority and tolerated failures per cluster size. */
 
-import { countsAbsent, decidesForNodes } from '../analysis/nodes/counted-nodes';
-import { actualTotal, namedQuorumsIn, needsOnly, quorumComparisonsIn, shortName } from '../analysis/nodes/quorum';
-import type { HalfBased, Need } from '../analysis/nodes/quorum-comparison';
+import { countsAbsent, isNodeQuorum } from '../analysis/nodes/counted-nodes';
+import { actualTotal, alwaysRequires, describeForMessage, namedQuorumsIn, quorumComparisonsIn } from '../analysis/nodes/quorum';
+import type { HalfThreshold, QuorumRequirement } from '../analysis/nodes/quorum-comparison';
 import { visibleNodesOf } from '../analysis/nodes/visible-nodes';
 import { numberOf } from '../analysis/values/evaluation/evaluate';
 import { type FileFacts, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
-import { isSize, type QuorumRow, quorumTable, visibleNodesCaveat } from '../libraries/quorum';
+import { isValidClusterSize, type QuorumRow, quorumTable, visibleNodesCaveat } from '../libraries/quorum';
 import type { ProjectFacts } from '../project/project';
 import { codeSpan } from '../text/markdown';
 import type { Range } from '../text/positions';
 import type { Lesson } from './lesson';
 
 /** Typical numbers of voters, which the table always includes. */
-const usual: readonly number[] = [2, 3, 4, 5, 6, 7];
+const typicalClusterSizes: readonly number[] = [2, 3, 4, 5, 6, 7];
 
 interface Quorum {
   readonly range: Range;
-  readonly half: HalfBased;
+  readonly half: HalfThreshold;
   /** The threshold that the quorum requires. Undefined if it is uncertain, or if the code counts failures instead of votes. */
-  readonly need?: Need;
+  readonly need?: QuorumRequirement;
 }
 
 /** Returns the hover for the quorum at `offset`, if there is one. */
@@ -29,15 +29,19 @@ export function quorumLessonAt(file: FileFacts, offset: number, project: Project
   if (!quorum) return undefined;
   const total = actualTotal(file, quorum.half);
   const sizes = sizesOf(file, total, project);
-  const rows = quorumTable([...new Set([...usual, ...sizes.keys()])].sort((a, b) => a - b));
+  const rows = quorumTable([...new Set([...typicalClusterSizes, ...sizes.keys()])].sort((a, b) => a - b));
   const marked = rows.filter((row) => sizes.has(row.n));
   const parts = [
-    `**Quorum** of ${shortName(file, total, 'cluster')}${verdictOn(file, total, quorum)}`,
+    `**Quorum** of ${describeForMessage(file, total, 'cluster')}${verdictOn(file, total, quorum)}`,
     table(rows, sizes),
     ...marked.flatMap(({ n, note }) => (note === '' ? [] : [`${n}: ${note}`])),
     visibleNodesCaveat,
   ];
-  return { range: quorum.range, text: parts.join('\n\n'), rules: [quorum.need ? pages[quorum.need] : pages.majority] };
+  return {
+    range: quorum.range,
+    text: parts.join('\n\n'),
+    rules: [quorum.need ? ruleIdByThreshold[quorum.need] : ruleIdByThreshold.majority],
+  };
 }
 
 /**
@@ -48,7 +52,7 @@ function verdictOn(file: FileFacts, total: Expr, { need }: Quorum): string {
   return need === 'majority' ? ': this requires a majority, so at most one side of a partition has a quorum.' : '';
 }
 
-const pages: Readonly<Record<Need, string>> = {
+const ruleIdByThreshold: Readonly<Record<QuorumRequirement, string>> = {
   majority: 'quorum-from-visible-nodes',
   half: 'quorum-half-is-not-majority',
   over: 'quorum-over-strict',
@@ -58,23 +62,23 @@ function quorumAt(file: FileFacts, offset: number): Quorum | undefined {
   const holds = ({ start, end }: Range): boolean => start <= offset && offset <= end;
   const comparisons = quorumComparisonsIn(file);
   const comparedAt = (at: 'expr' | 'bound'): Quorum | undefined => {
-    const found = comparisons.find((comparison) => holds(comparison[at].range) && decidesForNodes(file, comparison));
+    const found = comparisons.find((comparison) => holds(comparison[at].range) && isNodeQuorum(file, comparison));
     return found && { range: found[at].range, half: found, ...(countsAbsent(found) ? {} : needOf(found)) };
   };
   const namedHere = (): Quorum | undefined => {
-    const found = namedQuorumsIn(file).find(({ value }) => holds(wholeOf(file, value).range));
-    return found && { range: wholeOf(file, found.value).range, half: found, ...needOf(found) };
+    const found = namedQuorumsIn(file).find(({ value }) => holds(enclosingAssignment(file, value).range));
+    return found && { range: enclosingAssignment(file, found.value).range, half: found, ...needOf(found) };
   };
   return comparedAt('expr') ?? namedHere() ?? comparedAt('bound');
 }
 
-function needOf(half: HalfBased): { readonly need?: Need } {
+function needOf(half: HalfThreshold): { readonly need?: QuorumRequirement } {
   const [need] = half.needs;
-  return need !== undefined && needsOnly(half, need) ? { need } : {};
+  return need !== undefined && alwaysRequires(half, need) ? { need } : {};
 }
 
 /** Widens a value to the assignment, pair or attribute that names it, such as `quorum = div(n, 2) + 1`. */
-function wholeOf(file: FileFacts, value: Expr): Expr {
+function enclosingAssignment(file: FileFacts, value: Expr): Expr {
   const parent = parentOf(file, value);
   return parent?.kind === 'match' || parent?.kind === 'pair' || parent?.kind === 'attribute-write' ? parent : value;
 }
@@ -85,7 +89,7 @@ function wholeOf(file: FileFacts, value: Expr): Expr {
  */
 function sizesOf(file: FileFacts, total: Expr, project: ProjectFacts | undefined): ReadonlyMap<number, string> {
   const written = numberOf(file, total);
-  if (written !== undefined && isSize(written)) return new Map([[written, 'written here']]);
+  if (written !== undefined && isValidClusterSize(written)) return new Map([[written, 'written here']]);
   const known = project?.clusterSize;
   if (known) return new Map([[known.size, `this project: ${codeSpan(known.path)}`]]);
   const several = (project?.replicas ?? []).filter(({ count }) => count > 1);

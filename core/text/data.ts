@@ -29,19 +29,19 @@ export interface DataError {
   readonly offset: number;
 }
 
-interface Parsed {
+interface ParsedDocument {
   readonly value: unknown;
   /** Returns the offset of the value at a path, or undefined if it does not exist. */
   offsetOf(segments: Segments): number | undefined;
 }
 
-type Outcome = Parsed | { readonly errors: readonly DataError[] };
+type ParseResult = ParsedDocument | { readonly errors: readonly DataError[] };
 
 /** Parses a file as JSON or YAML, depending on its extension. Returns undefined for any other extension. */
 export function parseData(name: string, text: string): ParsedData | { readonly errors: readonly DataError[] } | undefined {
   const parse = parsers[/\.[^.]*$/.exec(name)?.[0].toLowerCase() ?? ''];
   if (!parse) return undefined;
-  const excess = excessIn(parse === parseJson ? jsonTokens(text) : yamlTokens(text));
+  const excess = limitErrorIn(parse === parseJson ? jsonTokens(text) : yamlTokens(text));
   if (excess) return { errors: [excess] };
   const parsed = parse(text);
   const fence = 'errors' in parsed || typeof parsed.value === 'string' ? codeFenceIn(text) : undefined;
@@ -68,7 +68,7 @@ function* yamlTokens(text: string): Iterable<Token> {
 }
 
 /** Checks the depth and size limits before parsing. The parsers are recursive, and the YAML parser is quadratic in the number of keys. */
-function excessIn(tokens: Iterable<Token>): DataError | undefined {
+function limitErrorIn(tokens: Iterable<Token>): DataError | undefined {
   const { dataEntries, dataDepth } = limits;
   let [entries, depth] = [0, 0];
   for (const [token, offset] of tokens) {
@@ -82,7 +82,7 @@ function excessIn(tokens: Iterable<Token>): DataError | undefined {
   return undefined;
 }
 
-const parsers: Readonly<Record<string, (text: string) => Outcome>> = {
+const parsers: Readonly<Record<string, (text: string) => ParseResult>> = {
   '.json': parseJson,
   '.jsonc': parseJson,
   '.yaml': parseYaml,
@@ -95,7 +95,7 @@ function segmentsOf(errorPath: string): Segments {
 }
 
 /** Returns the offset of the value at a path, or of its nearest existing ancestor. */
-function nearestOffset({ offsetOf }: Parsed, segments: Segments): number {
+function nearestOffset({ offsetOf }: ParsedDocument, segments: Segments): number {
   for (let length = segments.length; length > 0; length--) {
     const offset = offsetOf(segments.slice(0, length));
     if (offset !== undefined) return offset;
@@ -103,15 +103,17 @@ function nearestOffset({ offsetOf }: Parsed, segments: Segments): number {
   return offsetOf([]) ?? 0;
 }
 
-function parseJson(text: string): Outcome {
+function parseJson(text: string): ParseResult {
   const errors: ParseError[] = [];
   const root = parseTree(text, errors, { allowTrailingComma: true });
   const [first] = errors;
   if (first || !root)
     return {
-      errors: [{ message: first ? `${phrase(printParseErrorCode(first.error))}.` : 'Nothing is here.', offset: first?.offset ?? 0 }],
+      errors: [
+        { message: first ? `${describeErrorCode(printParseErrorCode(first.error))}.` : 'Nothing is here.', offset: first?.offset ?? 0 },
+      ],
     };
-  const twice = duplicates(text);
+  const twice = duplicateKeyErrors(text);
   if (twice.length > 0) return { errors: twice };
   return {
     value: getNodeValue(root),
@@ -128,7 +130,7 @@ function keyOf(node: Node | undefined): Node | undefined {
 }
 
 /** Reports duplicate keys, for which a JSON parser would silently keep the last value. */
-function duplicates(text: string): readonly DataError[] {
+function duplicateKeyErrors(text: string): readonly DataError[] {
   const errors: DataError[] = [];
   const open: Set<string>[] = [];
   visit(text, {
@@ -143,12 +145,12 @@ function duplicates(text: string): readonly DataError[] {
 }
 
 /** `CloseBraceExpected` → `Close brace expected`. */
-function phrase(code: string): string {
+function describeErrorCode(code: string): string {
   const words = code.replace(/(?<=.)([A-Z])/g, (letter) => ` ${letter.toLowerCase()}`);
   return /^(InvalidSymbol|PropertyNameExpected|ValueExpected)$/.test(code) ? `${words}: names and texts stand in double quotes` : words;
 }
 
-function parseYaml(written: string): Outcome {
+function parseYaml(written: string): ParseResult {
   // Normalize lone CRs and no-break spaces after a key, which the parser does not accept. Offsets are unchanged.
   const text = written.replace(/\r(?!\n)/g, '\n').replace(/(?<=\w:)\u00a0/g, ' ');
   const documents = parseAllDocuments(text, { prettyErrors: false });

@@ -4,7 +4,7 @@
 export type Encoding = 'utf-8' | 'utf-8-bom' | 'utf-16le' | 'utf-16le-bom' | 'utf-16be' | 'utf-16be-bom';
 
 /** The text has no byte order mark. `reason` completes "the file is …". */
-export type Decoded = { readonly text: string; readonly encoding: Encoding } | { readonly reason: string };
+export type DecodeResult = { readonly text: string; readonly encoding: Encoding } | { readonly reason: string };
 
 // Node and browsers both have these two classes, but TypeScript's ES library does not declare them.
 declare const TextDecoder: new (label: string, options?: { fatal?: boolean; ignoreBOM?: boolean }) => { decode(bytes: Uint8Array): string };
@@ -15,12 +15,12 @@ const utf16 = new TextDecoder('utf-16le', { fatal: true });
 const lossyUtf8 = new TextDecoder('utf-8');
 
 /** Decodes UTF-8 and UTF-16. `encodeText` of the result gives the same bytes again. */
-export function decodeText(bytes: Uint8Array): Decoded {
+export function decodeText(bytes: Uint8Array): DecodeResult {
   if (startsWith(bytes, 0xff, 0xfe, 0, 0) || startsWith(bytes, 0, 0, 0xfe, 0xff)) return { reason: 'UTF-32, not UTF-8 or UTF-16' };
   const encoding = encodingOf(bytes);
   if (encoding === undefined) return { reason: 'binary' };
   try {
-    const text = isUtf16(encoding) ? utf16.decode(encoding.startsWith('utf-16be') ? swapped(bytes) : bytes) : utf8.decode(bytes);
+    const text = isUtf16(encoding) ? utf16.decode(encoding.startsWith('utf-16be') ? swapBytePairs(bytes) : bytes) : utf8.decode(bytes);
     return text.includes('\0') ? { reason: 'binary' } : { text, encoding };
   } catch {
     if (!isUtf16(encoding)) return { reason: `not UTF-8 (invalid byte on line ${firstInvalidLine(bytes)})` };
@@ -72,7 +72,7 @@ function isMostlyAscii(bytes: Uint8Array, isLittleEndian: boolean): boolean {
 const startsWith = (bytes: Uint8Array, ...start: readonly number[]): boolean => start.every((byte, at) => bytes[at] === byte);
 
 /** Converts big-endian UTF-16 to little-endian, because Node builds without full ICU cannot decode the former. */
-const swapped = (bytes: Uint8Array): Uint8Array => Uint8Array.from(bytes, (byte, at) => bytes[at ^ 1] ?? byte);
+const swapBytePairs = (bytes: Uint8Array): Uint8Array => Uint8Array.from(bytes, (byte, at) => bytes[at ^ 1] ?? byte);
 
 function firstInvalidLine(bytes: Uint8Array): number {
   for (let line = 1, start = 0; ; line++) {

@@ -6,12 +6,12 @@
 import { expand } from 'brace-expansion';
 
 type Offsets = ReadonlySet<number>;
-type Step = (starts: Offsets, subject: Subject) => Offsets;
+type MatchStep = (starts: Offsets, subject: MatchInput) => Offsets;
 
-interface Subject {
+interface MatchInput {
   readonly path: string;
   /** A cache: for each group and start offset, the offsets at which a match can end. */
-  readonly known: Map<Step, Map<number, Offsets>>;
+  readonly known: Map<MatchStep, Map<number, Offsets>>;
 }
 
 /** Returns a test of whether the glob matches a path, or a folder that contains it. */
@@ -25,32 +25,33 @@ export function compileGlob(glob: string): (path: string) => boolean {
   return (path) => [...step(new Set([0]), { path, known: new Map() })].some((end) => end === path.length || path[end] === '/');
 }
 
-function parse(text: string): Step {
-  const steps: Step[] = [];
+function parse(text: string): MatchStep {
+  const steps: MatchStep[] = [];
   for (let at = 0; at < text.length; ) {
-    const [step, length] = group(text, at) ?? braces(text, at) ?? brackets(text, at) ?? simple(text, at);
+    const [step, length] =
+      parseGroup(text, at) ?? parseBraces(text, at) ?? parseCharacterClass(text, at) ?? parseWildcardOrLiteral(text, at);
     steps.push(step);
     at += length;
   }
   return (starts, subject) => steps.reduce((offsets, step) => (offsets.size === 0 ? offsets : step(offsets, subject)), starts);
 }
 
-type Parsed = readonly [step: Step, length: number];
+type ParsedStep = readonly [step: MatchStep, length: number];
 
-function simple(text: string, at: number): Parsed {
+function parseWildcardOrLiteral(text: string, at: number): ParsedStep {
   const [token = ''] = /^(?:\*\*\/|\*+(?!\()|[^*?@+!([{]+|.)/s.exec(text.slice(at)) ?? [];
   if (token === '?') return [character(() => true), 1];
   if (!token.startsWith('*')) return [literal(token), token.length];
   const startsName = at === 0 || text[at - 1] === '/';
-  if (token === '**/') return startsName ? [folders, 3] : [star, 2];
+  if (token === '**/') return startsName ? [anyFolders, 3] : [star, 2];
   // A glob such as `**.exs` matches in every folder.
   const crossesFolders = token === '**' && ((startsName && at + 2 === text.length) || /^\*\*\.\w+$/.test(text));
   return [crossesFolders ? anything : star, token.length];
 }
 
-function group(text: string, at: number): Parsed | undefined {
+function parseGroup(text: string, at: number): ParsedStep | undefined {
   const [opening, operator] = /^([@?*+!]?)\(/.exec(text.slice(at, at + 2)) ?? [];
-  const end = opening === undefined ? undefined : closing(text, at + opening.length - 1);
+  const end = opening === undefined ? undefined : closingOffset(text, at + opening.length - 1);
   if (opening === undefined || end === undefined) return undefined;
   const inner = text.slice(at + opening.length, end);
   const step = cached(anyOf(splitAt('|', inner.replace(/^\?:/, '')).map(parse)));
@@ -62,15 +63,15 @@ function group(text: string, at: number): Parsed | undefined {
   return suffix ? [quantified(step, suffix), length + 1] : [anyOf([step, literal(`(${inner})`)]), length];
 }
 
-function quantified(step: Step, operator: string): Step {
+function quantified(step: MatchStep, operator: string): MatchStep {
   const some = operator === '*' || operator === '+' ? repeated(step) : step;
   return operator === '*' || operator === '?' ? anyOf([literal(''), some]) : some;
 }
 
 const maxRange = 1000;
 
-function braces(text: string, at: number): Parsed | undefined {
-  const end = text[at] === '{' ? closing(text, at) : undefined;
+function parseBraces(text: string, at: number): ParsedStep | undefined {
+  const end = text[at] === '{' ? closingOffset(text, at) : undefined;
   if (end === undefined) return undefined;
   const inner = text.slice(at + 1, end);
   const isRange = /^-?\w+\.\.-?\w+(?:\.\.-?\d+)?$/.test(inner);
@@ -96,7 +97,7 @@ const posixClasses: Readonly<Record<string, string>> = {
   xdigit: 'a-fA-F0-9',
 };
 
-function brackets(text: string, at: number): Parsed | undefined {
+function parseCharacterClass(text: string, at: number): ParsedStep | undefined {
   const [whole, negation, members] = /^\[([!^]?)(\]?(?:\[:\w+:\]|(?!\[:\w+:\])[^\]/])*)\]/.exec(text.slice(at)) ?? [];
   if (!whole || !members) return undefined;
   const listed = members.replace(/\[:(\w+):\]/g, (all, name: string) =>
@@ -110,7 +111,7 @@ function brackets(text: string, at: number): Parsed | undefined {
 }
 
 /** The offset of the parenthesis or brace that closes the one at `open`. */
-function closing(text: string, open: number): number | undefined {
+function closingOffset(text: string, open: number): number | undefined {
   const close = text[open] === '(' ? ')' : '}';
   for (let at = open, depth = 0; at < text.length; at++) {
     if (text[at] === text[open]) depth++;
@@ -124,7 +125,7 @@ function splitAt(separator: string, text: string): readonly string[] {
   const parts: string[] = [];
   let start = 0;
   for (let at = 0; at < text.length; at++) {
-    if (text[at] === '(' || text[at] === '{') at = closing(text, at) ?? at;
+    if (text[at] === '(' || text[at] === '{') at = closingOffset(text, at) ?? at;
     else if (text[at] === separator) {
       parts.push(text.slice(start, at));
       start = at + 1;
@@ -133,17 +134,17 @@ function splitAt(separator: string, text: string): readonly string[] {
   return [...parts, text.slice(start)];
 }
 
-function literal(text: string): Step {
+function literal(text: string): MatchStep {
   return (starts, { path }) => new Set([...starts].filter((at) => path.startsWith(text, at)).map((at) => at + text.length));
 }
 
-function character(accepts: (character: string) => boolean): Step {
+function character(accepts: (character: string) => boolean): MatchStep {
   return (starts, { path }) =>
     new Set([...starts].filter((at) => at < path.length && path[at] !== '/' && accepts(path.charAt(at))).map((at) => at + 1));
 }
 
 /** Matches any number of characters other than `stop`. */
-function run(stop?: string): Step {
+function anyCharactersExcept(stop?: string): MatchStep {
   return (starts, { path }) => {
     const ends = new Set(starts);
     for (const at of ends) if (at < path.length && path[at] !== stop) ends.add(at + 1);
@@ -151,15 +152,15 @@ function run(stop?: string): Step {
   };
 }
 
-const star = run('/');
-const anything = run();
-const folders: Step = (starts, subject) => new Set([...starts, ...literal('/')(anything(starts, subject), subject)]);
+const star = anyCharactersExcept('/');
+const anything = anyCharactersExcept();
+const anyFolders: MatchStep = (starts, subject) => new Set([...starts, ...literal('/')(anything(starts, subject), subject)]);
 
-function anyOf(steps: readonly Step[]): Step {
+function anyOf(steps: readonly MatchStep[]): MatchStep {
   return (starts, subject) => new Set(steps.flatMap((step) => [...step(starts, subject)]));
 }
 
-function repeated(step: Step): Step {
+function repeated(step: MatchStep): MatchStep {
   return (starts, subject) => {
     const ends = new Set(step(starts, subject));
     for (const at of ends) for (const end of step(new Set([at]), subject)) ends.add(end);
@@ -171,7 +172,7 @@ function repeated(step: Step): Step {
  * Implements `!(…)`: matches text within one path segment that does not start with a match of `step`, or with `whole`, that is not exactly
  * such a match. Must be called with a single start offset.
  */
-function except(step: Step, whole: boolean): Step {
+function except(step: MatchStep, whole: boolean): MatchStep {
   return (start, subject) => {
     const matched = step(start, subject);
     return new Set([...star(start, subject)].filter((end) => (whole ? !matched.has(end) : matched.size === 0)));
@@ -179,7 +180,7 @@ function except(step: Step, whole: boolean): Step {
 }
 
 /** Caches the step's result for each start offset, which keeps nested groups polynomial. */
-function cached(step: Step): Step {
+function cached(step: MatchStep): MatchStep {
   return (starts, subject) => {
     const known = subject.known.get(step) ?? new Map<number, Offsets>();
     subject.known.set(step, known);

@@ -1,5 +1,5 @@
 /** The title and caveat with which an edit is shown to the user. */
-import { enumerated } from './words';
+import { joinWithAnd } from './words';
 
 export interface Label {
   /** The menu entry: an imperative of at most 60 characters, without backticks or names from the user's code. */
@@ -27,7 +27,7 @@ export function caveatsOf(labels: readonly Label[]): { readonly own: readonly st
   const shared = new Map<string, string>();
   for (const sentence of new Set(sentences.flat())) {
     const holders = holdersOf(sentence);
-    const lead = holders.length === labels.length ? 'For each suggestion:' : `For suggestions ${enumerated(holders)}:`;
+    const lead = holders.length === labels.length ? 'For each suggestion:' : `For suggestions ${joinWithAnd(holders)}:`;
     if (holders.length > 1) shared.set(lead, `${shared.get(lead) ?? lead} ${sentence}`);
   }
   return { own: sentences.map((ofOne) => ofOne.filter((one) => holdersOf(one).length === 1).join(' ')), shared: [...shared.values()] };

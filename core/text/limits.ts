@@ -13,14 +13,14 @@ export interface Limit {
 }
 
 const mebibyte = 1024 * 1024;
-const textFile = 2 * mebibyte;
+const maxTextFileBytes = 2 * mebibyte;
 const notLinted = 'The file is not linted.';
 
 export const limits = {
-  sourceFile: { of: 'A source file, also on standard input', most: textFile, unit: 'bytes', past: notLinted },
+  sourceFile: { of: 'A source file, also on standard input', most: maxTextFileBytes, unit: 'bytes', past: notLinted },
   manifest: { of: 'Kubernetes or Compose YAML', most: 500_000, unit: 'bytes', past: notLinted },
   nesting: { of: 'Levels of nested expressions; each step of a pipeline is one', most: 200, past: 'The deeper code is not checked.' },
-  dataFile: { of: 'Answers, a scenario, or `.netsplit.json`', most: textFile, unit: 'bytes' },
+  dataFile: { of: 'Answers, a scenario, or `.netsplit.json`', most: maxTextFileBytes, unit: 'bytes' },
   dataEntries: { of: 'Keys and list items in answers or a scenario', most: 20_000 },
   dataDepth: { of: 'Levels of brackets in answers or a scenario', most: 100 },
   glob: { of: 'Characters of a glob in `.netsplit.json`', most: 1000 },

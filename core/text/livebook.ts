@@ -5,7 +5,7 @@ export const isNotebook = (path: string): boolean => /\.livemd$/i.test(path);
 
 const fenceLine = /^([ \t]*)(`{3,}|~{3,})/;
 /** Matches Livebook's annotation for a code block that is only displayed, not run. */
-const notCode = /^<!--\s*livebook:.*"(?:force_markdown|output)"\s*:\s*true/;
+const displayOnlyAnnotation = /^<!--\s*livebook:.*"(?:force_markdown|output)"\s*:\s*true/;
 const listItem = /^(?:[-*+]|\d+[.)])[ \t]/;
 
 /** The code of the cells that Livebook runs as Elixir: whole lines, without the fences. */
@@ -23,7 +23,7 @@ export function elixirCells(text: string): readonly Range[] {
       if (open.isCell) cells.push({ start: open.start, end: index });
       open = undefined;
     } else if (inComment || line.trimStart().startsWith('<!--')) {
-      isShown = notCode.test(line.trim());
+      isShown = displayOnlyAnnotation.test(line.trim());
       inComment = !line.includes('-->');
     } else if (line.trim() !== '') {
       if (!/^[ \t]/.test(line)) inList = listItem.test(line);

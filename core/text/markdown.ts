@@ -1,7 +1,7 @@
 /** Helpers for generating Markdown. */
 
 /** Escapes Markdown syntax and replaces line breaks with spaces, for user-supplied names. */
-export function plain(text: string): string {
+export function escapeMarkdown(text: string): string {
   return text.replace(/[\\`*[\]<>#|~&]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu, '\\$&').replace(/[\r\n]+/g, ' ');
 }
 
@@ -9,7 +9,7 @@ export function plain(text: string): string {
 export function proseMarkdown(text: string): string {
   return text
     .split('`')
-    .map((part, index) => (index % 2 === 1 ? codeSpan(part) : plain(part)))
+    .map((part, index) => (index % 2 === 1 ? codeSpan(part) : escapeMarkdown(part)))
     .join('');
 }
 
@@ -32,12 +32,12 @@ export function bullets(items: readonly string[]): readonly string[] {
   return items.length === 0 ? [] : [...items.map((item) => `- ${item}`), ''];
 }
 
-export function numbered(items: readonly string[]): readonly string[] {
+export function numberedList(items: readonly string[]): readonly string[] {
   return items.length === 0 ? [] : [...items.map((item, index) => `${index + 1}. ${item}`), ''];
 }
 
 /** Fenced code, with a fence that is longer than any in the code. */
-export function fenced(language: string, code: string): readonly string[] {
+export function fencedCodeLines(language: string, code: string): readonly string[] {
   const longest = [...code.matchAll(/`{3,}/g)].reduce((most, [run]) => Math.max(most, run.length), 2);
   const fence = '`'.repeat(longest + 1);
   return [`${fence}${language}`, code.trimEnd(), fence, ''];

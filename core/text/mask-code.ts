@@ -1,8 +1,8 @@
 /** Hides secrets in source files, where a value need not follow its name directly: `cookie = System.get_env("X") || "x"`. */
-import { hidden, mask, maskElixir, secretWord } from './mask';
+import { mask, maskElixir, secretPlaceholder, secretWord } from './mask';
 
 const secretName = new RegExp(String.raw`(?:${secretWord}|salt|(?:signing|encryption)_key)\w*`, 'i');
-const literal = /"(?:[^"\\]|\\.)*"?|(?<!\w)'[^']*'?|~[a-z](?:\([^)]*\)?|[[{<|/'].*)|(?<![\w:]):\w+(?![\w.])/gi;
+const literalPattern = /"(?:[^"\\]|\\.)*"?|(?<!\w)'[^']*'?|~[a-z](?:\([^)]*\)?|[[{<|/'].*)|(?<![\w:]):\w+(?![\w.])/gi;
 
 /** Masks the literals from a secret's name to the end of its statement. Outside Elixir values need no quotes, so all of that is masked. */
 export function maskCode(lines: readonly string[], isElixir: boolean): readonly string[] {
@@ -11,10 +11,12 @@ export function maskCode(lines: readonly string[], isElixir: boolean): readonly 
   let closing: string | undefined;
 
   function maskFrom(line: string, start: number, isCookie: boolean): string {
-    if (!isElixir) return start < line.length ? `${line.slice(0, start)} ${hidden}` : line;
+    if (!isElixir) return start < line.length ? `${line.slice(0, start)} ${secretPlaceholder}` : line;
     if (line.trimEnd().endsWith('"""')) closing = '"""';
     // A cookie is the one secret that is written as an atom.
-    return line.replace(literal, (text, at: number) => (at >= start && (isCookie || !text.startsWith(':')) ? `"${hidden}"` : text));
+    return line.replace(literalPattern, (text, at: number) =>
+      at >= start && (isCookie || !text.startsWith(':')) ? `"${secretPlaceholder}"` : text,
+    );
   }
 
   function maskValues(line: string): string {
@@ -35,6 +37,6 @@ export function maskCode(lines: readonly string[], isElixir: boolean): readonly 
     if (line.includes('-----BEGIN ')) closing ??= '-----END ';
     if (closing === undefined) return isElixir ? maskElixir(maskValues(line)).replace(/#.*|:\/\/.*/, mask) : maskValues(mask(line));
     if (line.includes(closing)) closing = undefined;
-    return hidden;
+    return secretPlaceholder;
   });
 }

@@ -1,32 +1,35 @@
 /** Hides cookies, passwords, tokens and the credentials of URLs in text that is shown. */
 
-export const hidden = '***';
+export const secretPlaceholder = '***';
 
 export const secretWord = '(?:cookie|passw(?:or)?d|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private)[_-]?key)';
-const value = String.raw`(?:(?:~c|:|<<|\\)?(?:"[^"]{0,4096}"?|'[^']{0,4096}'?)|(?:(?:Bearer|Basic) )?[^\s,;&)\]}"']{1,4096})`;
+const valuePattern = String.raw`(?:(?:~c|:|<<|\\)?(?:"[^"]{0,4096}"?|'[^']{0,4096}'?)|(?:(?:Bearer|Basic) )?[^\s,;&)\]}"']{1,4096})`;
 
 /** Words that also name harmless things, as in `auth: true`, so only a quoted value counts. */
 const loginWord = '(?<![a-z])(?:(?:basic|proxy|o)?auth|user_?info|pass|salt)';
-const quoted = String.raw`(?:~c)?(?:"(?:[^"\\]|\\.){0,4096}"?|'[^']{0,4096}'?)`;
-const strings = String.raw`${quoted}(?:,\s{0,8}${quoted}){0,3}`;
-const assigned = String.raw`["']?\s{0,8}(?:=>|[=:])\s{0,8}`;
-const tuple = String.raw`\{(?::\w{1,40},\s{0,8}\{?)?`;
+const quotedStringPattern = String.raw`(?:~c)?(?:"(?:[^"\\]|\\.){0,4096}"?|'[^']{0,4096}'?)`;
+const stringListPattern = String.raw`${quotedStringPattern}(?:,\s{0,8}${quotedStringPattern}){0,3}`;
+const assignmentPattern = String.raw`["']?\s{0,8}(?:=>|[=:])\s{0,8}`;
+const tupleStartPattern = String.raw`\{(?::\w{1,40},\s{0,8}\{?)?`;
 
-const secrets: readonly RegExp[] = [
+const secretPatterns: readonly RegExp[] = [
   // `basic_auth: {"user", "x"}`, `auth: {:basic, "user:x"}`, `userinfo: "user:x"`, `credentials: {"user", "x"}`
-  new RegExp(String.raw`(${loginWord}${assigned}(?:${tuple})?|${secretWord}\w{0,40}${assigned}${tuple})${strings}`, 'gi'),
+  new RegExp(
+    String.raw`(${loginWord}${assignmentPattern}(?:${tupleStartPattern})?|${secretWord}\w{0,40}${assignmentPattern}${tupleStartPattern})${stringListPattern}`,
+    'gi',
+  ),
   // `{:basic, "user", "x"}`, `{:bearer, "x"}`, `{:proxy_auth, {"user", "x"}}`
-  new RegExp(String.raw`(\{:?(?:basic|bearer|digest|(?:\w{1,40}_)?auth|userinfo),\s{0,8}\{?)${strings}`, 'g'),
+  new RegExp(String.raw`(\{:?(?:basic|bearer|digest|(?:\w{1,40}_)?auth|userinfo),\s{0,8}\{?)${stringListPattern}`, 'g'),
   // `BASIC_AUTH=user:x`
-  new RegExp(String.raw`(${loginWord}=)(?=[^\s:"']{1,256}:)${value}`, 'gi'),
+  new RegExp(String.raw`(${loginWord}=)(?=[^\s:"']{1,256}:)${valuePattern}`, 'gi'),
   // `RELEASE_COOKIE=x`, `password: "x"`, `"token" => "x"`, and JSON in a string: `\"token\":\"x\"`
-  new RegExp(String.raw`(${secretWord}[\w-]{0,40}\\?["']?\s{0,8}(?:=>|[=:])\s{0,8})${value}`, 'gi'),
+  new RegExp(String.raw`(${secretWord}[\w-]{0,40}\\?["']?\s{0,8}(?:=>|[=:])\s{0,8})${valuePattern}`, 'gi'),
   // `{cookie, x}`
-  new RegExp(String.raw`(\{:?\w{0,40}${secretWord}\w{0,40},\s{0,8})${value}`, 'gi'),
+  new RegExp(String.raw`(\{:?\w{0,40}${secretWord}\w{0,40},\s{0,8})${valuePattern}`, 'gi'),
   // The header `{"x-api-key", "x"}`
-  new RegExp(String.raw`(\{"[\w-]{0,40}${secretWord}[\w-]{0,40}",\s{0,8})${value}`, 'gi'),
+  new RegExp(String.raw`(\{"[\w-]{0,40}${secretWord}[\w-]{0,40}",\s{0,8})${valuePattern}`, 'gi'),
   // `-setcookie x`, `--cookie x`, `Node.set_cookie(:x)`
-  new RegExp(String.raw`((?:-set|--)${secretWord}\s{1,8}|set_cookie\((?:[^,\n]{1,255},\s{0,8})?|\bBearer\s{1,8})${value}`, 'gi'),
+  new RegExp(String.raw`((?:-set|--)${secretWord}\s{1,8}|set_cookie\((?:[^,\n]{1,255},\s{0,8})?|\bBearer\s{1,8})${valuePattern}`, 'gi'),
   // `scheme://user:password@host`, `scheme://token@host`, `user:password@host`
   /(:\/\/)[^\s"']{1,1024}(?=@)/g,
   /(\w:)[^\s"'@(]{1,1024}(?=@)/g,
@@ -38,12 +41,15 @@ const secrets: readonly RegExp[] = [
 
 /** Replaces secrets with `***`. Join wrapped lines first, because a secret is recognised by the text before it. */
 export function mask(text: string): string {
-  return maskWith(text, () => hidden);
+  return maskWith(text, () => secretPlaceholder);
 }
 
 /** Like `mask`, but `hide` computes the replacement for each secret. */
 export function maskWith(text: string, hide: (secret: string) => string): string {
-  return secrets.reduce((masked, secret) => masked.replace(secret, (all, before: string) => before + hide(all.slice(before.length))), text);
+  return secretPatterns.reduce(
+    (masked, secret) => masked.replace(secret, (all, before: string) => before + hide(all.slice(before.length))),
+    text,
+  );
 }
 
 /** Masks a line of Elixir only if it has a quote or mentions a cookie. Code such as `token: token` contains no literal secret. */

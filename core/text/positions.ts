@@ -33,7 +33,7 @@ export function overlaps(a: Range, b: Range): boolean {
 }
 
 /** Whether two edits of one text cannot both be applied: they share text, or insert at the same place. */
-export function conflict(a: TextEdit, b: TextEdit): boolean {
+export function editsConflict(a: TextEdit, b: TextEdit): boolean {
   if (a.range.start === b.range.start && (a.range.start === a.range.end || b.range.start === b.range.end)) return true;
   return overlaps(a.range, b.range);
 }

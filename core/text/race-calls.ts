@@ -7,4 +7,4 @@ export function callName(side: 'a' | 'b', isRetry: boolean | undefined): string 
 }
 
 /** Shown in the retry's column if the retry performed no steps. */
-export const idleRetry = 'returns without a step';
+export const idleRetryLabel = 'returns without a step';

@@ -5,18 +5,18 @@
 
 export interface Evidence {
   /** The two calls of an interleaving, or the one that was killed. */
-  readonly calls: readonly SeenCall[];
+  readonly calls: readonly ObservedCall[];
   /** The tables that the calls query, and the tables that their foreign keys refer to. */
-  readonly tables: Readonly<Record<string, SeenTable>>;
+  readonly tables: Readonly<Record<string, ObservedTable>>;
   /** Whether the call was killed and retried. Its `steps` are then those of an uninterrupted run. */
   readonly isCrash: boolean;
   readonly isSqlite?: boolean;
 }
 
-export interface SeenCall {
+export interface ObservedCall {
   /** The function, such as `Shop.buy/2`, or the source text if the call is a more complex expression. */
   readonly name: string;
-  readonly steps: readonly SeenStep[];
+  readonly steps: readonly ObservedStep[];
   /** Whether the call returns an error when it runs after the other call. */
   readonly isRefusedSecond: boolean;
   /** Whether, in a serial run, the call changes rows and returns an error. A fix must then not roll back on error. */
@@ -24,18 +24,18 @@ export interface SeenCall {
 }
 
 /** A frame in the user's code. `path` is relative to the project's root. */
-export interface SeenFrame {
+export interface ObservedFrame {
   readonly path: string;
   readonly line: number;
 }
 
-export interface SeenStep {
+export interface ObservedStep {
   /** `effect` is a side effect that a rollback cannot undo: a mail, a broadcast or a request to an external service. */
   readonly does: 'read' | 'lock' | 'insert' | 'update' | 'delete' | 'effect';
   /** The table that is written or selected from comes first. */
   readonly tables: readonly string[];
   /** Innermost first. */
-  readonly stack: readonly SeenFrame[];
+  readonly stack: readonly ObservedFrame[];
   readonly isInTransaction: boolean;
   /** Set if the step runs before the call, to load the argument at `index`. `fields` are the fields of it that the call uses. */
   readonly argument?: { readonly index: number; readonly fields: readonly string[] };
@@ -54,7 +54,7 @@ export type Condition =
   | { readonly test: 'constant'; readonly table: string; readonly column: string; readonly sql: string }
   | { readonly test: 'other'; readonly table?: string; readonly column?: string };
 
-export interface SeenTable {
+export interface ObservedTable {
   /** The primary key, if it is a single column. */
   readonly key?: string;
   /** Maps each foreign key column to the table that it refers to. */

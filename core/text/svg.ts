@@ -5,11 +5,11 @@ type Coordinate = number | string;
 
 /** `title` is the tooltip. */
 export function group(title: string, content: readonly string[]): string {
-  return `<g><title>${escaped(title)}</title>${content.join('')}</g>`;
+  return `<g><title>${escapeXml(title)}</title>${content.join('')}</g>`;
 }
 
 export function text(x: Coordinate, y: number, content: string, classes: string, anchor = 'start'): string {
-  return `<text class="${classes}" x="${x}" y="${y}" text-anchor="${anchor}">${escaped(content)}</text>`;
+  return `<text class="${classes}" x="${x}" y="${y}" text-anchor="${anchor}">${escapeXml(content)}</text>`;
 }
 
 /** Marks a node whose clock is wrong. */
@@ -22,7 +22,7 @@ export function widthOf(content: string): number {
   return 7 * content.length + 6;
 }
 
-export function escaped(content: string): string {
+export function escapeXml(content: string): string {
   return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 }
 

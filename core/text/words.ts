@@ -1,21 +1,21 @@
 /** Helpers for building English messages. */
 
 /** Formats a count with its noun: `1 finding`, `3 findings`. */
-export function counted(count: number, noun: string): string {
+export function countWithNoun(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 /** Joins items as `a, b and c`. */
-export function enumerated(items: readonly (string | number)[]): string {
+export function joinWithAnd(items: readonly (string | number)[]): string {
   return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 }
 
-export function capital(text: string): string {
+export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** Lowercases the first letter, so that the text can continue a sentence. */
-export function continued(text: string): string {
+export function lowercaseFirst(text: string): string {
   return text.charAt(0).toLowerCase() + text.slice(1);
 }
 
@@ -25,7 +25,7 @@ export function seconds(ms: number): string {
 }
 
 /** Collapses whitespace, and truncates to `most` characters with an ellipsis. */
-export function shortened(text: string, most: number): string {
+export function truncateLine(text: string, most: number): string {
   const line = text.replace(/\s+/g, ' ');
   return line.length > most ? `${line.slice(0, most - 1)}…` : line;
 }

@@ -29,7 +29,7 @@ export function readDocuments(text: string, read: (tree: YamlTree) => void): Rea
   };
   try {
     for (const document of parseAllDocuments(text, { uniqueKeys: false, logLevel: 'silent', prettyErrors: false })) {
-      const { targets, error } = inspect(document);
+      const { targets, error } = resolveAliasesAndValidate(document);
       if (error) first ??= error;
       if (document.errors.length === 0) read(treeOf(document, targets, spend));
     }
@@ -44,7 +44,10 @@ export function readDocuments(text: string, read: (tree: YamlTree) => void): Rea
 const tooManyEntries: ReadProblem = { kind: 'limit', at: 0, cause: 'aliases expand to more than the limit of 1,000,000 entries' };
 
 /** The node of each alias, and the first error of the document. */
-function inspect(document: Document): { readonly targets: ReadonlyMap<Alias, Node>; readonly error: ReadProblem | undefined } {
+function resolveAliasesAndValidate(document: Document): {
+  readonly targets: ReadonlyMap<Alias, Node>;
+  readonly error: ReadProblem | undefined;
+} {
   const anchors = new Map<string, Node>();
   const targets = new Map<Alias, Node>();
   let error: ReadProblem | undefined;

@@ -1,6 +1,6 @@
 /** The baseline file format, and the matching of its entries to findings. Shared by the editor and the CLI. */
 import { groupBy } from '../elixir/facts';
-import type { LintFinding, Reported } from '../lint/finding';
+import type { FindingIdentity, LintFinding } from '../lint/finding';
 import { checksum } from '../text/checksum';
 import type { Range } from '../text/positions';
 import { sha256 } from '../text/sha256';
@@ -73,14 +73,14 @@ export function createFingerprinter(): (rule: string, path: string, text: string
 }
 
 /** Characters on each side of a finding's start that count as its line. Generated code can have all its findings in one line. */
-const lineReach = 200;
+const lineHashRadius = 200;
 
 export function lineHashOf(text: string, { start }: Range): string {
   const before = text
-    .slice(Math.max(0, start - lineReach), start)
+    .slice(Math.max(0, start - lineHashRadius), start)
     .split(/[\r\n]/)
     .at(-1);
-  const [after] = text.slice(start, start + lineReach).split(/[\r\n]/);
+  const [after] = text.slice(start, start + lineHashRadius).split(/[\r\n]/);
   return checksum(`${before}${after}`.replace(/\s/g, ''));
 }
 
@@ -92,7 +92,7 @@ export function matchBaseline(
   file: string,
   text: string,
   findings: readonly LintFinding[],
-): ReadonlyMap<Reported, BaselineEntry> {
+): ReadonlyMap<FindingIdentity, BaselineEntry> {
   const path = entryPathOf(baseline.file, file);
   const all = findings.flatMap((finding) => [finding, ...(finding.duplicates ?? [])]).sort((a, b) => a.range.start - b.range.start);
   // Older baselines included duplicates when numbering equal findings, so try both numberings.
@@ -106,9 +106,14 @@ export function matchBaseline(
   return matches;
 }
 
-function entriesFor(baseline: Baseline, path: string, text: string, findings: readonly Reported[]): ReadonlyMap<Reported, BaselineEntry> {
+function entriesFor(
+  baseline: Baseline,
+  path: string,
+  text: string,
+  findings: readonly FindingIdentity[],
+): ReadonlyMap<FindingIdentity, BaselineEntry> {
   const fingerprintOf = createFingerprinter();
-  const matches = new Map<Reported, BaselineEntry>();
+  const matches = new Map<FindingIdentity, BaselineEntry>();
   for (const finding of findings) {
     const [current, former] = [finding.rule.id, finding.formerRule].map((id) =>
       id === undefined ? undefined : baseline.entries.get(fingerprintOf(id, path, text, finding.range)),
@@ -132,14 +137,14 @@ function entriesFor(baseline: Baseline, path: string, text: string, findings: re
  * reported. Each entry goes to a finding whose line is unchanged, if there is one.
  */
 function reassignByLine(
-  equals: readonly Reported[],
-  matches: ReadonlyMap<Reported, BaselineEntry>,
+  equals: readonly FindingIdentity[],
+  matches: ReadonlyMap<FindingIdentity, BaselineEntry>,
   text: string,
-): ReadonlyMap<Reported, BaselineEntry> {
+): ReadonlyMap<FindingIdentity, BaselineEntry> {
   const matched = equals.filter((finding) => matches.has(finding));
   const entries = matched.flatMap((finding) => matches.get(finding) ?? []);
   const candidates = groupBy([...new Set([...matched, ...equals])], ({ range }) => lineHashOf(text, range));
-  const assigned = new Map<Reported, BaselineEntry>();
+  const assigned = new Map<FindingIdentity, BaselineEntry>();
   const left: BaselineEntry[] = [];
   for (const [hash, ofLine] of groupBy(entries, ({ lineHash }) => lineHash ?? '')) {
     for (const [index, entry] of ofLine.entries()) {

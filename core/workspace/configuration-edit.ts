@@ -8,7 +8,7 @@ type Path = readonly [string, ...string[]];
 /** Returns the edits that apply `change`, or undefined if the JSON is too broken to edit. Pass an empty `text` for a new file. */
 export function configurationEdits(text: string, change: ConfigurationChange): readonly TextEdit[] | undefined {
   const [path, value] = settingOf(change);
-  if (text === '') return [insertion(0, `${JSON.stringify(nested(path, value), null, 2)}\n`)];
+  if (text === '') return [insertion(0, `${JSON.stringify(nestUnderPath(path, value), null, 2)}\n`)];
   const errors: ParseError[] = [];
   const root = parseTree(text, errors, { allowTrailingComma: true });
   const edit = root && errors.length === 0 ? setValue(text, root, path, value) : undefined;
@@ -35,7 +35,7 @@ function setValue(text: string, node: Node, [key, ...rest]: readonly string[], v
   if (key === undefined) return replacement(node, value);
   if (node.type !== 'object') return undefined;
   const child = findNodeAtLocation(node, [key]);
-  return child ? setValue(text, child, rest, value) : addProperty(text, node, key, nested(rest, value));
+  return child ? setValue(text, child, rest, value) : addProperty(text, node, key, nestUnderPath(rest, value));
 }
 
 /** Adds a first property, after any `$schema`. The library's `modify` would move comments to other properties, and reformat their lines. */
@@ -53,7 +53,7 @@ function addProperty(text: string, object: Node, key: string, value: unknown): T
   return insertion(start, properties.length === 0 ? lines + newLine : property.replace(/\n\s*/g, ' '));
 }
 
-const nested = (path: readonly string[], value: unknown): unknown => path.reduceRight((inner, key) => ({ [key]: inner }), value);
+const nestUnderPath = (path: readonly string[], value: unknown): unknown => path.reduceRight((inner, key) => ({ [key]: inner }), value);
 
 const insertion = (at: number, newText: string): TextEdit => ({ range: { start: at, end: at }, newText });
 

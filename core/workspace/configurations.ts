@@ -1,7 +1,7 @@
 /** Finds, parses and caches the `.netsplit.json` that applies to a file. */
 import { type Configuration, type ConfigurationError, emptyConfiguration, parseConfiguration } from '../lint/configuration';
 import type { Rule } from '../lint/rule';
-import type { Around } from './around';
+import type { AncestorLookup } from './ancestor-lookup';
 import { type Baseline, type BrokenBaseline, parseBaseline } from './baseline';
 import type { FileSystem } from './files';
 import { folderOf, nameOf, placeIn, resolvePlace } from './places';
@@ -36,7 +36,7 @@ export interface Configurations {
 /** `onRead` is called with every configuration that is read, and with `undefined` when one has been deleted. */
 export function createConfigurations(
   files: FileSystem,
-  around: Around,
+  around: AncestorLookup,
   rules: readonly Rule[],
   onRead: (file: string, read: ConfigurationFile | undefined) => void = () => {},
 ): Configurations {

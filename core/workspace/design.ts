@@ -4,7 +4,7 @@ import type { LintFinding } from '../lint/linter';
 import type { DesignKind } from '../lint/rule';
 import { appAt } from '../project/project';
 import { contains, type Range } from '../text/positions';
-import type { Linted } from './linting';
+import type { LintedFile } from './linting';
 
 export interface DesignSubject {
   /** The innermost module around the finding. */
@@ -24,7 +24,7 @@ export function designNameAt({ modules }: FileFacts, range: Range): Pick<DesignS
   return usableName.test(name) ? { name } : {};
 }
 
-export function designSubjectOf({ range }: LintFinding, { facts, project, settings }: Linted): DesignSubject {
+export function designSubjectOf({ range }: LintFinding, { facts, project, settings }: LintedFile): DesignSubject {
   return {
     ...designNameAt(facts(), range),
     ...(settings.root !== undefined && { project: appAt(project?.apps ?? [], settings.path)?.root ?? '' }),

@@ -22,20 +22,20 @@ export interface NotText {
 }
 
 /** A file or directory that the host failed to read. */
-export interface Unreadable {
+export interface UnreadableEntry {
   readonly kind: 'unreadable';
   readonly reason: string;
 }
 
-export interface Missing {
+export interface MissingEntry {
   readonly kind: 'missing';
   readonly reason: string;
 }
 
-export type Source = SourceText | NotText | Unreadable | Missing;
+export type ReadResult = SourceText | NotText | UnreadableEntry | MissingEntry;
 
 /** The kind and real path of an entry, after resolving all symlinks. */
-export interface Followed {
+export interface ResolvedEntry {
   readonly kind: Exclude<Entry['kind'], 'link'>;
   readonly real: string;
 }
@@ -44,13 +44,13 @@ export interface Followed {
 export interface FileSystem {
   /** Whether git treats `Feature.ex` and `feature.ex` as the same file. */
   readonly ignoresCase: boolean;
-  list(directory: string): Answer<readonly Entry[] | Unreadable | Missing>;
-  read(file: string): Answer<Source>;
+  list(directory: string): MaybePromise<readonly Entry[] | UnreadableEntry | MissingEntry>;
+  read(file: string): MaybePromise<ReadResult>;
   /** Follows symlinks. Returns undefined if the target does not exist. */
-  stat(place: string): Answer<Followed | undefined>;
+  stat(place: string): MaybePromise<ResolvedEntry | undefined>;
 }
 
-type Answer<Value> = Value | Promise<Value>;
+type MaybePromise<Value> = Value | Promise<Value>;
 
 /** In bytes. Larger files are assumed to be generated or data, and are never linted. */
 export const maxFileSize = limits.sourceFile.most;

@@ -3,10 +3,10 @@ import type { Refusal } from '../lint/gate/change';
 import { refusalOf } from '../lint/gate/gate';
 import type { LintFinding } from '../lint/linter';
 import type { Safety } from '../lint/rule';
-import type { Offer } from '../lint/suggestion';
+import type { PreparedSuggestion } from '../lint/suggestion';
 import { codeOf } from '../text/livebook';
-import { applyEdits, conflict, difference, type TextEdit } from '../text/positions';
-import type { Linted } from './linting';
+import { applyEdits, difference, editsConflict, type TextEdit } from '../text/positions';
+import type { LintedFile } from './linting';
 
 /** Returns whether a finding's fix is safe or needs review; undefined if it has no fix. */
 export function safetyOf({ fix, rule }: LintFinding): Safety | undefined {
@@ -14,7 +14,7 @@ export function safetyOf({ fix, rule }: LintFinding): Safety | undefined {
 }
 
 /** A finding's fix, if it has one, in the form of a suggestion. */
-export function fixAsOffer(finding: LintFinding): readonly Offer[] {
+export function fixAsSuggestion(finding: LintFinding): readonly PreparedSuggestion[] {
   if (!finding.fix) return [];
   const { title, edits } = finding.fix;
   return [
@@ -23,14 +23,14 @@ export function fixAsOffer(finding: LintFinding): readonly Offer[] {
 }
 
 /** Selects the fixes that can be applied together. Of two that conflict, the first wins. */
-export function compatible(findings: readonly LintFinding[]): {
+export function nonConflictingFixes(findings: readonly LintFinding[]): {
   readonly fixed: readonly LintFinding[];
   readonly edits: readonly TextEdit[];
 } {
   const fixed: LintFinding[] = [];
   const edits: TextEdit[] = [];
   for (const finding of findings) {
-    if (!finding.fix || finding.fix.edits.some((edit) => edits.some((taken) => conflict(taken, edit)))) continue;
+    if (!finding.fix || finding.fix.edits.some((edit) => edits.some((taken) => editsConflict(taken, edit)))) continue;
     fixed.push(finding);
     edits.push(...finding.fix.edits);
   }
@@ -38,14 +38,14 @@ export function compatible(findings: readonly LintFinding[]): {
 }
 
 /** Removes the fixes that the gate rejects. Non-conflicting fixes are first checked together, since each check lints the file again. */
-export function withCheckedFixes(linted: Linted): Linted {
+export function withCheckedFixes(linted: LintedFile): LintedFile {
   const { settings, text, result, gate } = linted;
   const { path, subject } = settings;
   const refusalFor = (title: string, edits: readonly TextEdit[]): Refusal | undefined => {
     const before = codeOf(path, text);
     return refusalOf({ title }, [{ path, isElixir: subject === 'elixir', before, after: applyEdits(before, edits) }], gate);
   };
-  const { fixed, edits } = compatible(result.findings);
+  const { fixed, edits } = nonConflictingFixes(result.findings);
   const passed = new Set(fixed.length > 1 && !refusalFor('', edits) ? fixed : []);
   const findings = result.findings.map((finding) => {
     const { fix, ...plain } = finding;
@@ -55,7 +55,7 @@ export function withCheckedFixes(linted: Linted): Linted {
   return { ...linted, result: { ...result, findings } };
 }
 
-export interface Fixed {
+export interface FixResult {
   readonly before: string;
   readonly after: string;
   /** The edits that turn `before` into `after`. */
@@ -69,28 +69,28 @@ export interface FixOptions {
   /** Whether a text of the file cannot be parsed. */
   isBroken(file: string, text: string): boolean;
   /** Lints all files again, with new texts for those in `changed`: a fix in one file may change the findings in another. */
-  relint(changed: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, Linted>>;
+  relint(changed: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, LintedFile>>;
 }
 
-export interface Outcome {
-  readonly fixes: ReadonlyMap<string, Fixed>;
+export interface FixAllResult {
+  readonly fixes: ReadonlyMap<string, FixResult>;
   /** Files that are left as they are, because their fixes would break them. */
   readonly refused: ReadonlySet<string>;
   /** The lint results after the fixes. */
-  readonly linted: ReadonlyMap<string, Linted>;
+  readonly linted: ReadonlyMap<string, LintedFile>;
 }
 
 const maxPasses = 10;
 
 /** Fixes files until nothing changes, as one fix can make another possible. */
-export async function fixAll(first: ReadonlyMap<string, Linted>, { isWanted, isBroken, relint }: FixOptions): Promise<Outcome> {
-  const fixes = new Map<string, Fixed>();
+export async function fixAll(first: ReadonlyMap<string, LintedFile>, { isWanted, isBroken, relint }: FixOptions): Promise<FixAllResult> {
+  const fixes = new Map<string, FixResult>();
   const refused = new Set<string>();
   let linted = first;
   for (let pass = 0; pass < maxPasses; pass++) {
     const changed = new Map<string, string>();
     for (const [file, { text, result }] of linted) {
-      const { fixed, edits } = compatible(refused.has(file) ? [] : result.findings.filter((finding) => isWanted(finding, file)));
+      const { fixed, edits } = nonConflictingFixes(refused.has(file) ? [] : result.findings.filter((finding) => isWanted(finding, file)));
       const after = applyEdits(text, edits);
       if (after === text) continue;
       if (isBroken(file, after) && !isBroken(file, text)) {

@@ -4,9 +4,9 @@ import { elixirProblemOf, looksBroken } from '../elixir/problem';
 import { noteRead } from '../incremental/reads';
 import type { GateContext } from '../lint/gate/gate';
 import { isEnabled, type LintOptions, type LintResult, lint, lintManifest, lintProject, type ProjectResult } from '../lint/linter';
-import { createManifestPrefilter, createPrefilter, speakingIn } from '../lint/prefilter';
+import { applicableRulesIn, createManifestPrefilter, createPrefilter } from '../lint/prefilter';
 import type { Rule } from '../lint/rule';
-import { asDeclared } from '../project/evidence';
+import { withClusterSetting } from '../project/evidence';
 import { manifestFacts } from '../project/manifests';
 import { manifestProblemOf } from '../project/problem';
 import type { ProjectFacts } from '../project/project';
@@ -15,7 +15,7 @@ import type { ReadProblem } from '../text/problem';
 import type { FileSettings, Workspace } from './workspace';
 
 /** A file's text and its lint result. */
-export interface Linted {
+export interface LintedFile {
   readonly settings: FileSettings;
   readonly text: string;
   readonly result: LintResult;
@@ -41,7 +41,7 @@ export interface Linter {
     speaking?: readonly Rule[],
     previous?: ProjectFacts,
     expandFor?: LintOptions['expandFor'],
-  ): Linted;
+  ): LintedFile;
   /** Whether a text cannot be parsed in full. */
   isBroken(settings: FileSettings, text: string): boolean;
   /**
@@ -50,12 +50,12 @@ export interface Linter {
   problemOf(settings: FileSettings, text: string, quickly?: boolean): ReadProblem | undefined;
 }
 
-const nothing: LintResult = { findings: [], suppressed: [], failures: [], settled: [] };
+const emptyResult: LintResult = { findings: [], suppressed: [], failures: [], settled: [] };
 
 /** Applies the configured `cluster` setting to the project, and records a cache dependency on the inputs of its facts. */
-function readAs(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {
+function readProjectAsConfigured(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {
   noteRead(project.read);
-  return asDeclared(project, cluster);
+  return withClusterSetting(project, cluster);
 }
 
 export function createLinter(rules: readonly Rule[], { projects }: Workspace): Linter {
@@ -63,17 +63,17 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
 
   const candidates: Linter['candidates'] = ({ root, path, subject, levelOf, isConfigured, cluster }, written, found, expandFor) => {
     const text = codeOf(path, written);
-    const project = found && readAs(found, cluster);
+    const project = found && readProjectAsConfigured(found, cluster);
     const isOn = (rule: Rule): boolean => isEnabled(rule, { levelOf, isConfigured });
     if (!subject || !rules.some(isOn)) return [];
     const triggered = prefilters[subject](text);
     if (subject !== 'elixir') return triggered.filter(isOn);
-    const speaking = speakingIn(project, projects.sourceOf(root, path, text), triggered, expandFor !== undefined);
+    const speaking = applicableRulesIn(project, projects.sourceOf(root, path, text), triggered, expandFor !== undefined);
     return (expandFor ? rules.filter((rule) => speaking.includes(rule) || expandFor.has(rule.id)) : speaking).filter(isOn);
   };
 
   /** Runs the project-level rules once per project state. */
-  const saidOf = onceFor((project: ProjectFacts): ProjectResult => lintProject(project, rules));
+  const projectResultOf = onceFor((project: ProjectFacts): ProjectResult => lintProject(project, rules));
 
   function lintManifestAt(
     { root = '', path, cluster }: FileSettings,
@@ -83,7 +83,7 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
   ): LintResult {
     // The text need not be the one that the project was read with.
     const current = projects.textOf(root, path) === text ? project : project && projects.withText(root, path, text);
-    const answer = current && saidOf(asDeclared(current, cluster));
+    const answer = current && projectResultOf(withClusterSetting(current, cluster));
     const result = lintManifest({ path, text }, answer, options);
     return { ...result, failures: [...result.failures, ...(answer?.failures ?? [])] };
   }
@@ -101,14 +101,14 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
     lint(settings, text, found, given, previous, expandFor) {
       const speaking = given ?? candidates(settings, text, found, expandFor);
       const { subject, rpcWrappers, levelOf, isConfigured, strict, cluster } = settings;
-      const project = found && readAs(found, cluster);
+      const project = found && readProjectAsConfigured(found, cluster);
       const facts = () => factsOf(settings, text);
       const context = { rpcWrappers, ...(project && { project }), ...(previous && { previous }) };
       const sources = { of: (path: string, code: string) => projects.sourceOf(settings.root, path, code) };
       const options: LintOptions = { rules, context, sources, levelOf, isConfigured, strict, cluster, expandFor };
       const gate = { options, sources };
       const linted = { settings, text, facts, gate, ...(project && { project }) };
-      if (speaking.length === 0) return { ...linted, result: nothing };
+      if (speaking.length === 0) return { ...linted, result: emptyResult };
       const result =
         subject === 'manifest' ? lintManifestAt(settings, text, project, options) : lint(facts(), { ...options, candidates: speaking });
       const findings = result.findings.map(({ fix, ...finding }) => ({

@@ -1,20 +1,20 @@
 /** The Mix projects of the workspace: found from a file upwards, read once, and kept up to date file by file. */
 
 import { isFetchedOrBuilt } from '../analysis/sources/file-role';
-import { noSources, type SourceFile, type Sources, type Tuning } from '../analysis/sources/project-sources';
+import { emptySources, type PerformanceOptions, type SourceFile, type Sources } from '../analysis/sources/project-sources';
 import type { Recorder } from '../analysis/sources/source-file';
 import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
-import { isElixir, isNeighbour, isProjectFile, kindOf } from '../project/manifests';
+import { isElixir, isProjectFile, isSiblingMixFile, manifestKindOf } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
-import { type Above, filesAbove, notDeployed } from './above';
-import type { Around } from './around';
+import type { AncestorLookup } from './ancestor-lookup';
 import { type FileSystem, textOf } from './files';
+import { findOuterFiles, nonDeploymentFolder, type OuterFiles } from './outer-files';
 import { folderOf, nameOf, pathWithin, placeIn } from './places';
 import { appsPathOf } from './umbrella';
 import { type Walk, walk } from './walk';
 
-const width = 16;
+const maxConcurrentReads = 16;
 
 interface Project {
   readonly root: string;
@@ -29,7 +29,7 @@ interface Project {
   /** The last directory scan. Undefined before the first, and whenever the set of files may have changed. */
   walk?: Walk;
   /** The repository's deployment files outside the project, refreshed together with `walk`. */
-  above?: Above;
+  above?: OuterFiles;
   /** The cached project facts, reset on every change. */
   whole?: ProjectFacts | undefined;
   /** The last queued update, so that updates run one at a time. */
@@ -66,11 +66,11 @@ export interface Projects {
 
 export interface ProjectsOptions {
   readonly files: FileSystem;
-  readonly around: Around;
+  readonly around: AncestorLookup;
   readonly extract: Extract;
   /** The cache of a project, where the host has one. */
   readonly recorderOf?: ((root: string) => Recorder) | undefined;
-  readonly tuning?: Tuning;
+  readonly tuning?: PerformanceOptions;
   /** Returns the file count above which a project is not read. No limit by default. */
   maxFiles?(root: string): Promise<number>;
   /** Called when a project exceeds `maxFiles`. */
@@ -78,7 +78,7 @@ export interface ProjectsOptions {
 }
 
 export function createProjects({ files, around, extract, recorderOf, tuning, maxFiles, onTooLarge }: ProjectsOptions): Projects {
-  const loneFiles = noSources(extract);
+  const loneFiles = emptySources(extract);
   const projects = new Map<string, Project>();
   /** Text of `mix.exs` by folder. */
   const mixFiles = new Map<string, Promise<string | undefined>>();
@@ -111,7 +111,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       root,
       recorder,
       files: new Map(),
-      sources: noSources(extract, recorder, tuning),
+      sources: emptySources(extract, recorder, tuning),
       manifests: new Map(),
       stale: new Set(),
       updating: Promise.resolve(),
@@ -128,22 +128,22 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
     const mix = await mixOf(root);
     const nested: string[] = [];
     const found = await walk(files, around, root, {
-      wanted: (file) => isWanted(pathWithin(root, file) ?? ''),
+      wanted: (file) => isSourceOrManifest(pathWithin(root, file) ?? ''),
       // Skip a nested Mix project, unless it is an app of this umbrella.
       enter(folder, entries) {
         const path = pathWithin(root, folder);
         const isOwn = !entries.some(({ name }) => name === 'mix.exs') || isAppOf(mix, path);
         // Keep its `mix.exs` under a `../` path, which marks files that are not the project's own.
-        if (!isOwn && path && !notDeployed.test(path)) nested.push(`../${nameOf(root)}/${path}/mix.exs`);
+        if (!isOwn && path && !nonDeploymentFolder.test(path)) nested.push(`../${nameOf(root)}/${path}/mix.exs`);
         return isOwn;
       },
       isCancelled: () => !isKept(project),
       ...(limit !== undefined && { limit }),
     });
     const paths = new Set(found.complete ? found.files.flatMap(({ file }) => pathWithin(root, file) ?? []) : []);
-    project.above = await filesAbove(files, around, root);
+    project.above = await findOuterFiles(files, around, root);
     for (const path of found.complete ? [...project.above.paths, ...nested] : []) paths.add(path);
-    change(project, new Map([...project.files.keys()].filter((path) => !paths.has(path)).map((path) => [path, undefined])));
+    applyFileChanges(project, new Map([...project.files.keys()].filter((path) => !paths.has(path)).map((path) => [path, undefined])));
     for (const path of paths) project.stale.add(path);
     if (!found.complete && limit !== undefined && isKept(project)) onTooLarge?.(root, limit);
     return found;
@@ -159,8 +159,8 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
     const pending = [...project.stale];
     project.stale.clear();
     const changes = new Map<string, string | undefined>();
-    for (let i = 0; i < pending.length && isKept(project); i += width) {
-      const batch = pending.slice(i, i + width);
+    for (let i = 0; i < pending.length && isKept(project); i += maxConcurrentReads) {
+      const batch = pending.slice(i, i + maxConcurrentReads);
       const texts = await Promise.all(batch.map((path) => textOf(files, placeIn(project.root, path))));
       batch.forEach((path, at) => {
         const [text, before] = [texts[at], project.files.get(path)];
@@ -170,7 +170,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
         if (path === 'mix.exs' && before !== undefined && appsPathOf(text ?? '') !== appsPathOf(before)) delete project.walk;
       });
     }
-    change(project, changes);
+    applyFileChanges(project, changes);
     return project.walk ? true : update(project);
   }
 
@@ -188,7 +188,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
         for (const path of paths ?? []) if (!project.files.has(path)) project.stale.add(path);
         if (!(await update(project))) return undefined;
         if (!project.whole) project.recorder?.attach(project.sources, project.files);
-        project.whole ??= build(project);
+        project.whole ??= buildProjectFacts(project);
         return project.whole;
       });
       project.updating = updated.catch(() => undefined);
@@ -200,7 +200,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       const project = projects.get(root);
       if (!project?.walk?.complete) return undefined;
       if (project.whole && project.files.get(path) === text) return project.whole;
-      return build({ ...project, manifests: new Map(project.manifests).set(path, text) });
+      return buildProjectFacts({ ...project, manifests: new Map(project.manifests).set(path, text) });
     },
     pathsOf: (root) => [...(projects.get(root)?.files.keys() ?? [])].filter((path) => !path.startsWith('../')).sort(),
     textOf: (root, path) => projects.get(root)?.files.get(path),
@@ -214,7 +214,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
         const isKnown = project.files.has(path);
         // The set of project files may have changed, so scan again.
         if (nameOf(file) === '.gitignore' || ((isMix || path.startsWith('../')) && !isKnown)) delete project.walk;
-        else if (isKnown || (isWanted(path) && project.walk?.complete && !project.walk.leavesOut(file))) project.stale.add(path);
+        else if (isKnown || (isSourceOrManifest(path) && project.walk?.complete && !project.walk.leavesOut(file))) project.stale.add(path);
         else continue;
         concerned = true;
       }
@@ -231,12 +231,12 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
   };
 }
 
-const isWanted = (path: string): boolean => isElixir(path) || isProjectFile(path);
+const isSourceOrManifest = (path: string): boolean => isElixir(path) || isProjectFile(path);
 
 /** Updates the project's texts. An undefined text removes the file. */
-function change(project: Project, changes: ReadonlyMap<string, string | undefined>): void {
+function applyFileChanges(project: Project, changes: ReadonlyMap<string, string | undefined>): void {
   if (changes.size === 0) return;
-  const elixir = new Map([...changes].filter(([path]) => kindOf(path) === undefined && !isNeighbour(path)));
+  const elixir = new Map([...changes].filter(([path]) => manifestKindOf(path) === undefined && !isSiblingMixFile(path)));
   for (const [path, text] of changes) {
     for (const texts of elixir.has(path) ? [project.files] : [project.files, project.manifests]) {
       if (text === undefined) texts.delete(path);
@@ -247,7 +247,7 @@ function change(project: Project, changes: ReadonlyMap<string, string | undefine
   project.whole = undefined;
 }
 
-const build = ({ root, manifests, sources, recorder }: Project): ProjectFacts =>
+const buildProjectFacts = ({ root, manifests, sources, recorder }: Project): ProjectFacts =>
   buildProject({ root, texts: manifests, sources, recorder });
 
 /** Whether `mix`, the text of a `mix.exs`, declares an umbrella that has an app at the relative `path`. */

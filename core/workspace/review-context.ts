@@ -5,7 +5,7 @@ import { stringValue } from '../elixir/ir';
 import { isForProduction } from '../project/environment';
 import { readMix } from '../project/mix';
 import type { ProjectFacts } from '../project/project';
-import { spotsIn } from '../review/reading';
+import { createLineLocator } from '../review/analysed-project';
 import type { PathDependency, ReviewInput } from '../review/review';
 import { folderOf, pathWithin, placeIn } from './places';
 import type { Workspace } from './workspace';
@@ -33,7 +33,7 @@ async function pathDependenciesOf({ projects, around }: Workspace, own: ProjectF
   const dependencies: PathDependency[] = [];
   const pending = [own];
   for (const project of pending) {
-    const spotOf = spotsIn(project.textOf, relativePath(own.root, project.root));
+    const spotOf = createLineLocator(project.textOf, relativePath(own.root, project.root));
     for (const { root } of project.apps) {
       const path = root === '' ? 'mix.exs' : `${root}/mix.exs`;
       for (const { name, range, folders, isOptional } of project.code.gatherIn(path, declarationsIn)) {

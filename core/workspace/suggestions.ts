@@ -4,26 +4,26 @@ import { withBudget } from '../elixir/step-budget';
 import type { Refusal } from '../lint/gate/change';
 import { type Failure, type LintFinding, ruleBudget } from '../lint/linter';
 import type { SuggestedEdit, Suggestion } from '../lint/rule';
-import { type Offer, type OfferContext, offerOf } from '../lint/suggestion';
+import { type PreparedSuggestion, prepareSuggestion, type SuggestionContext } from '../lint/suggestion';
 import { isElixir } from '../project/manifests';
 import { codeOf, elixirCells, isNotebook, staysInCells } from '../text/livebook';
 import { textOf } from './files';
-import type { Linted } from './linting';
+import type { LintedFile } from './linting';
 import { folderOf, pathWithin, placeIn } from './places';
 import type { FileSettings, Workspace } from './workspace';
 
 /** The formatter and line width for a file's suggestions. */
-export type Offering = Pick<OfferContext, 'layout' | 'width'>;
+export type SuggestionFormatting = Pick<SuggestionContext, 'layout' | 'width'>;
 
-export async function offeringAt(settings: FileSettings, workspace: Workspace): Promise<Offering> {
+export async function suggestionFormattingAt(settings: FileSettings, workspace: Workspace): Promise<SuggestionFormatting> {
   return { layout: await loadLayout(), width: await lineLengthAt(settings, workspace) };
 }
 
 /** Returns the suggestions to show to a user: omits those of class `lab`, and adds "(fill in)" to the titles of templates. */
-export const offersWith: typeof offersWithLab = (offering, finding, ...rest) => {
+export const prepareUserSuggestions: typeof prepareAllSuggestions = (suggestionScope, finding, ...rest) => {
   const suggestions = () => finding.suggestions?.().filter((suggestion) => suggestion.class !== 'lab') ?? [];
-  return offersWithLab(offering, { ...finding, suggestions }, ...rest).map((offer) =>
-    offer.class === 'template' ? { ...offer, title: `${offer.title} (fill in)` } : offer,
+  return prepareAllSuggestions(suggestionScope, { ...finding, suggestions }, ...rest).map((prepared) =>
+    prepared.class === 'template' ? { ...prepared, title: `${prepared.title} (fill in)` } : prepared,
   );
 };
 
@@ -31,13 +31,13 @@ export const offersWith: typeof offersWithLab = (offering, finding, ...rest) => 
  * Builds, formats and checks all of a finding's suggestions. This costs more than linting, so call it only when they are shown. If the rule
  * throws, `onFailure` is called and the finding remains. Suggestions that the gate rejects go to `onRefusal`.
  */
-export function offersWithLab(
-  offering: Offering,
+export function prepareAllSuggestions(
+  suggestionScope: SuggestionFormatting,
   finding: LintFinding,
-  { settings, text, project, gate }: Linted,
+  { settings, text, project, gate }: LintedFile,
   onFailure: (failure: Failure) => void,
   onRefusal?: (refusal: Refusal, index: number) => void,
-): readonly Offer[] {
+): readonly PreparedSuggestion[] {
   let suggestions: readonly Suggestion[] = [];
   try {
     withBudget(ruleBudget, () => void (suggestions = finding.suggestions?.() ?? []));
@@ -47,9 +47,9 @@ export function offersWithLab(
   if (suggestions.length === 0) return [];
   const code = codeOf(settings.path, text);
   const context = {
-    ...offering,
+    ...suggestionScope,
     ...gate,
-    curing: [finding.rule],
+    targetFinding: [finding.rule],
     path: settings.path,
     textOf: (path: string) => (path === settings.path ? code : project?.textOf(path)),
     isElixir: (path: string) => (path === settings.path ? settings.subject === 'elixir' : isElixir(path)),
@@ -61,9 +61,9 @@ export function offersWithLab(
       ? { ...edit, range: { start: Math.max(top, range.start), end: Math.max(top, range.end) } }
       : { ...edit, range, path };
   return suggestions.flatMap(({ edits, ...label }, index) => {
-    const offer = offerOf({ ...label, edits: edits.map(own) }, context);
-    if ('reason' in offer) onRefusal?.(offer, index);
-    return 'edits' in offer && staysInCells(settings.path, text, offer.edits) ? offer : [];
+    const prepared = prepareSuggestion({ ...label, edits: edits.map(own) }, context);
+    if ('reason' in prepared) onRefusal?.(prepared, index);
+    return 'edits' in prepared && staysInCells(settings.path, text, prepared.edits) ? prepared : [];
   });
 }
 

@@ -2,7 +2,7 @@
 import { isFetchedOrBuilt } from '../analysis/sources/file-role';
 import { onceFor } from '../elixir/facts';
 import { ignoreFileMatcher, type Matcher } from '../text/globs';
-import type { Around } from './around';
+import type { AncestorLookup } from './ancestor-lookup';
 import { type Entry, type FileSystem, textOf } from './files';
 import { pathWithin, placeIn } from './places';
 
@@ -47,7 +47,7 @@ interface IgnoreFile {
 const ignoreFilesOf = onceFor((_: FileSystem) => new Map<string, IgnoreFile>());
 
 /** Lists the wanted files below `start`. Follows a symlink only if its target is below `start` and has not been visited. */
-export async function walk(files: FileSystem, around: Around, start: string, options: WalkOptions): Promise<Walk> {
+export async function walk(files: FileSystem, around: AncestorLookup, start: string, options: WalkOptions): Promise<Walk> {
   const { wanted, enter = () => true, limit = Number.POSITIVE_INFINITY, isCancelled = () => false } = options;
   const found: FoundFile[] = [];
   const unreadable: Walk['unreadable'][number][] = [];

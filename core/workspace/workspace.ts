@@ -2,9 +2,9 @@ import { once } from '../incremental/reads';
 import { type Configuration, emptyConfiguration, isExcluded, type Level } from '../lint/configuration';
 import type { Rule } from '../lint/rule';
 import { isConfigured, levelOf } from '../lint/severity';
-import { isElixir, kindOf, type Subject, subjectOf } from '../project/manifests';
+import { isElixir, type LintFileType, lintFileTypeOf, manifestKindOf } from '../project/manifests';
 import { isNotebook } from '../text/livebook';
-import { type Around, createAround, innermost } from './around';
+import { type AncestorLookup, createAncestorLookup, innermostFolderOf } from './ancestor-lookup';
 import { type ConfigurationFile, type Configurations, createConfigurations } from './configurations';
 import type { FileSystem } from './files';
 import { folderOf, nameOf, pathWithin } from './places';
@@ -24,16 +24,16 @@ export interface WorkspaceOptions extends Omit<ProjectsOptions, 'around'> {
 
 export interface Workspace {
   readonly files: FileSystem;
-  readonly around: Around;
+  readonly around: AncestorLookup;
   readonly projects: Projects;
   readonly configurations: Configurations;
   /** Lists the lintable files below a folder: Elixir, notebooks and project manifests. */
   filesBelow(folder: string, options?: Pick<WalkOptions, 'limit' | 'isCancelled'>): Promise<Walk>;
   /** Returns the settings for a file. `layered` applies the user's overrides on top of its configuration. */
-  settingsOf(file: string, layered?: Layered): Promise<FileSettings>;
+  settingsOf(file: string, layered?: ConfigurationOverride): Promise<FileSettings>;
 }
 
-export type Layered = (configuration: Configuration) => Configuration;
+export type ConfigurationOverride = (configuration: Configuration) => Configuration;
 
 /** The settings that apply to a file, independent of its text. */
 export interface FileSettings {
@@ -43,7 +43,7 @@ export interface FileSettings {
   /** Relative to the project, else to the folder that the user has opened or named. */
   readonly path: string;
   /** Whether the file is linted as Elixir or as a manifest; undefined if it is not linted. */
-  readonly subject?: Subject;
+  readonly subject?: LintFileType;
   readonly configuration?: ConfigurationFile;
   /** Whether the configuration excludes the file. */
   readonly isExcluded: boolean;
@@ -60,15 +60,15 @@ export interface FileSettings {
 
 export function createWorkspace(options: WorkspaceOptions): Workspace {
   const { files, folders, rules, configuration: given, onConfiguration } = options;
-  const around = createAround(files, folders);
+  const around = createAncestorLookup(files, folders);
   const projects = createProjects({ ...options, around });
   const configurations = createConfigurations(files, around, rules, onConfiguration);
 
   const rootOf = (file: string): Promise<string | undefined> => projects.rootOf(folderOf(file) ?? file);
 
   async function isManifest(file: string): Promise<boolean> {
-    const root = kindOf(file) === undefined ? undefined : await rootOf(file);
-    return root !== undefined && subjectOf(pathWithin(root, file) ?? '', true) === 'manifest';
+    const root = manifestKindOf(file) === undefined ? undefined : await rootOf(file);
+    return root !== undefined && lintFileTypeOf(pathWithin(root, file) ?? '', true) === 'manifest';
   }
 
   return {
@@ -85,12 +85,12 @@ export function createWorkspace(options: WorkspaceOptions): Workspace {
       const root = isNotebook(file) ? undefined : enclosing;
       const read = await (given === undefined ? configurations.nearest(folder) : configurations.named(given));
       const configuration = layered(read?.configuration ?? emptyConfiguration);
-      const path = pathWithin(root ?? innermost(folders(), folder) ?? folder, file) ?? nameOf(file);
+      const path = pathWithin(root ?? innermostFolderOf(folders(), folder) ?? folder, file) ?? nameOf(file);
       // Globs are relative to the configuration file. Without one they are relative to the outermost project, so that a fixture project
       // counts as part of that project's tests.
       const base = read ? folderOf(read.file) : enclosing && (await projects.outermostOf(enclosing));
       const seen = (base && pathWithin(base, file)) ?? path;
-      const subject = subjectOf(path, root !== undefined);
+      const subject = lintFileTypeOf(path, root !== undefined);
       return {
         file,
         path,

@@ -2,7 +2,7 @@
 import type { Section } from '../shared/learnings';
 import source from './method.md?raw';
 
-const bodies = new Map(
+const sectionBodies = new Map(
   source
     .split(/^## /m)
     .slice(1)
@@ -10,7 +10,7 @@ const bodies = new Map(
 );
 
 function bodyOf(heading: string): string {
-  const body = bodies.get(heading);
+  const body = sectionBodies.get(heading);
   if (body === undefined) throw new Error(`method.md has no section "${heading}".`);
   return body;
 }

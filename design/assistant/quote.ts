@@ -1,5 +1,5 @@
 /** Quotes code and logs for a prompt, so that the assistant reads them as data. */
-import { fenced, languageOf } from '../../core/text/markdown';
+import { fencedCodeLines, languageOf } from '../../core/text/markdown';
 import { mask } from '../../core/text/mask';
 import { maskCode } from '../../core/text/mask-code';
 
@@ -7,8 +7,8 @@ const contextLines = 3;
 const maxLineLength = 300;
 
 /** Masks secrets in a message or log, which may contain Elixir, and wraps it in a code block. */
-export function quoted(text: string): string {
-  return block('text', mask(maskCode(text.split(/\r\n?|\n/), true).join('\n')));
+export function quoteForPrompt(text: string): string {
+  return escapedCodeBlock('text', mask(maskCode(text.split(/\r\n?|\n/), true).join('\n')));
 }
 
 /** The numbered lines around `line`, which counts from 1. */
@@ -20,12 +20,12 @@ export function quotedCode(path: string, source: string, line: number): string {
   const numbered = lines.map(
     (text, index) => `${first + index + 1} | ${text.slice(0, maxLineLength)}${text.length > maxLineLength ? '…' : ''}`,
   );
-  return block(language, [`# ${path}`, ...numbered].join('\n'));
+  return escapedCodeBlock(language, [`# ${path}`, ...numbered].join('\n'));
 }
 
 /** Wraps text in a Markdown code block. Escapes `#tool` and `@name` after white space, which chats resolve even inside a code block. */
-function block(language: string, text: string): string {
-  return fenced(language, text.replace(/(?<!\S)[#@](?=[^\s#{])/g, '\\$&'))
+function escapedCodeBlock(language: string, text: string): string {
+  return fencedCodeLines(language, text.replace(/(?<!\S)[#@](?=[^\s#{])/g, '\\$&'))
     .join('\n')
     .trimEnd();
 }

@@ -1,47 +1,48 @@
 /** Generates the code for a decision from the Elixir templates in the subfolders. */
 import { packageOf } from '../../core/libraries/functions';
 import { recommendedVoters } from '../../core/libraries/quorum';
-import { assume, optionFor } from '../decide/decide';
+import { optionFor, withAssumedAnswers } from '../decide/decide';
 import { stopsWhenIdle } from '../decide/facts';
 import type { KindId, OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
-import { absentFor, type Kind } from '../decide/option';
+import { type Kind, missingInfrastructureFor } from '../decide/option';
 import { options } from '../decide/options/index';
-import { type Answers, answersOf, grouped } from '../decide/questions';
+import { type Answers, answersOf, thousandsFormat } from '../decide/questions';
 import type { Decision } from '../decide/types';
 import { withSafeAliases } from './aliases';
 import { withMembers, withTestNodes } from './cluster-size';
 import { collisionOf } from './defined';
 import { install } from './install';
-import { limitOf } from './limits';
-import { besideModule, camelCase, losesLetters, namedFor, namesOf, snakeCase } from './names';
+import { recipeLimitationOf } from './limits';
+import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
 import { recipes } from './recipes';
-import { tested } from './tested';
+import { recipeCoverage } from './tested';
 import type { Code, ProjectFacts } from './types';
 
 /** The files for the option that the user chose, or else for the recommended one. */
 export function codeFor({ situation, recommended, chosen = recommended }: Decision, project: ProjectFacts): Code {
   const { kind = '', app = 'my_app', name: given = kind } = situation;
   const isSpelled = snakeCase(given) !== undefined;
-  const name = isSpelled ? besideModule(given, kind, { app, ...project }) : kind;
+  const name = isSpelled ? nonCollidingName(given, kind, { app, ...project }) : kind;
   if (!chosen) return noCode(name, { app, ...project });
   const option = chosen.option as OptionId;
   const known = (kinds as Readonly<Record<string, Kind>>)[kind];
-  const answers = known ? assume(known, answersOf(situation)) : answersOf(situation);
+  const answers = known ? withAssumedAnswers(known, answersOf(situation)) : answersOf(situation);
   const { recipe = kind } = known ? optionFor(known, option, answers) : {};
-  const limit = known && limitOf(kind as KindId, option);
+  const limit = known && recipeLimitationOf(kind as KindId, option);
   if (limit && 'none' in limit) return { ...noCode(name, { app, ...project }), none: limit.none };
   const code = codeOf(option, recipe, name, { app, ...project }, answers);
   if (code.files.length === 0) return code;
   if (limit?.instead && chosen === recommended) return { ...noCode(name, { app, ...project }), none: limit.instead };
-  const isRenamed = given.trim() !== '' && (!isSpelled || losesLetters(given)) && code.files.some(({ text }) => text.includes(code.module));
+  const isRenamed =
+    given.trim() !== '' && (!isSpelled || hasNonLatinLetters(given)) && code.files.some(({ text }) => text.includes(code.module));
   const renamed = `The module is called \`${code.module}\`, because a module name needs Latin letters. To change it, name the design in Latin letters.`;
   return { ...code, notes: [...(isRenamed ? [renamed] : []), ...(limit ? [limit.note] : []), ...code.notes] };
 }
 
 /** Generates the files for an option. `kind` selects the recipe, and may be empty. */
 export function codeOf(option: OptionId, kind: string, name: string, project: ProjectFacts, answers: Answers = {}): Code {
-  const absent = absentFor(options[option], answers);
+  const absent = missingInfrastructureFor(options[option], answers);
   const key =
     [...(Object.hasOwn(kinds, kind) ? [] : [kind]), ...[...absent].reverse(), kind].find((one) => Object.hasOwn(recipes[option], one)) ??
     'other';
@@ -64,14 +65,15 @@ export function codeOf(option: OptionId, kind: string, name: string, project: Pr
   const { app } = namesOf(project);
   const members = (recipe.members ?? recommendedVoters)(answers.nodes ?? 3);
   const thing = snakeCase(name) ?? 'thing';
-  const rename = (text: string) => namedFor(text, project, thing);
-  const fitted = (template: string) => withRoomFor(stopsWhenIdle(kind, answers.lives) ? template : neverIdle(template), answers);
+  const rename = (text: string) => fillProjectNames(text, project, thing);
+  const fitted = (template: string) =>
+    withCacheLimit(stopsWhenIdle(kind, answers.lives) ? template : withoutIdleTimeout(template), answers);
   const write = (template: string) => withMembers(rename(withSafeAliases(withTestNodes(fitted(template), members), rename)), members);
   const installed = install(recipe, project, app, write);
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
   const collision = collisionOf(installed.files, project.defined, isNamed);
   const needsMesh = options[option].connected !== undefined && !recipe.connectsNodes;
-  const level = tested[option]?.[key];
+  const level = recipeCoverage[option]?.[key];
   return {
     ...empty,
     ...installed,
@@ -95,18 +97,18 @@ function noCode(name: string, project: ProjectFacts): Code {
 }
 
 /** Returns a sentence that lists the children to add to the supervision tree, or undefined if there are none. */
-export function startText({ children = [] }: Pick<Code, 'children'>): string | undefined {
+export function childrenToStartText({ children = [] }: Pick<Code, 'children'>): string | undefined {
   return children.length === 0 ? undefined : `Your supervision tree must start ${children.map((child) => `\`${child}\``).join(', ')}.`;
 }
 
 /** Turns the idle timeout off, and removes it from the module's documentation. */
-function neverIdle(text: string): string {
+function withoutIdleTimeout(text: string): string {
   return text.replace(/(?<=^ {2}@idle ).*/m, ':infinity').replace(/\n {2}A process stops after `@idle`.*/, '');
 }
 
 /** Raises the template's Cachex size limit to the expected number of entries. */
-function withRoomFor(text: string, { count = 0 }: Answers): string {
+function withCacheLimit(text: string, { count = 0 }: Answers): string {
   return text.replace(/(?<=Cachex\.Limit\.Scheduled, args: \{)[\d_]+/, (limit) =>
-    grouped.format(Math.max(Math.ceil(count), Number(limit.replaceAll('_', '')))).replaceAll(',', '_'),
+    thousandsFormat.format(Math.max(Math.ceil(count), Number(limit.replaceAll('_', '')))).replaceAll(',', '_'),
   );
 }

@@ -3,7 +3,7 @@ import { indentationAt, type Range } from '../../core/text/positions';
 import type { Draft } from './draft';
 import { withLineBreaks } from './line-breaks';
 import { drillVariable } from './names';
-import { asList, listAt, masked, slice, split, statementFrom, withoutAliases } from './source';
+import { asList, listAt, maskLiterals, slice, splitTopLevel, statementFrom, withoutAliases } from './source';
 
 /** The files of a `config` folder that are read, in the order in which they apply. */
 export const configFiles = ['config.exs', 'dev.exs', 'test.exs', 'prod.exs', 'releases.exs', 'runtime.exs'] as const;
@@ -24,11 +24,11 @@ export interface Setting {
 
 /** Parses the `config` calls of a file. Skips overrides that apply only during a drill. */
 export function settingsIn(path: string, text: string): readonly Setting[] {
-  const code = masked(text);
+  const code = maskLiterals(text);
   return [...code.matchAll(/(?<![\w.:@])config(?:\(\s*|[ \t]+)(?=:\w)/g)].flatMap(({ index, 0: head }) => {
-    const [first, second, ...rest] = split(code, statementFrom(code, index + head.length));
-    if (!first || !second || slice(text, headAbove(code, index)).includes(drillVariable)) return [];
-    const inTest = path.endsWith('/test.exs') || testCondition.test(slice(code, headAbove(code, index)));
+    const [first, second, ...rest] = splitTopLevel(code, statementFrom(code, index + head.length));
+    if (!first || !second || slice(text, enclosingLine(code, index)).includes(drillVariable)) return [];
+    const inTest = path.endsWith('/test.exs') || testCondition.test(slice(code, enclosingLine(code, index)));
     const common = { path, app: slice(code, first).slice(1), inTest };
     const keywords = (items: readonly Range[]) =>
       (items[0] && asList(code, items[0])?.items) ?? items.filter((item) => /^\w+[?!]?:\s/.test(slice(code, item)));
@@ -50,7 +50,7 @@ export function settingsIn(path: string, text: string): readonly Setting[] {
 const testCondition = /\bif\b.*==\s*:test\b|^\s*:test\s*->/;
 
 /** Returns the nearest line above `offset` with less indentation, or an empty range at the top level. */
-function headAbove(code: string, offset: number): Range {
+function enclosingLine(code: string, offset: number): Range {
   const depth = indentationAt(code, offset).length;
   let end = offset;
   for (const line of code.slice(0, offset).split('\n').reverse()) {

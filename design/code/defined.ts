@@ -1,25 +1,25 @@
 /** The modules and tables that a project has already, and whether generated code would define one of them again. */
-import { closing, masked } from './source';
-import type { CodeFile, Defined, Origin, Reading } from './types';
+import { closingOffset, maskLiterals } from './source';
+import type { CodeFile, DefinedNames, DefinitionSite, MixProjectReader } from './types';
 
 /** Limits the folders, the source files and the migrations to read, each counted separately. */
-const most = 3000;
-const atOnce = 64;
+const maxPathsRead = 3000;
+const readBatchSize = 64;
 
 /** Collects the modules in `lib` and `test/support` (breadth first), and the tables in `structure.sql` and the newest migrations. */
-export async function definedIn({ list, read, peek = read }: Reading, migrationsFolder: string): Promise<Defined> {
+export async function readDefinedNames({ list, read, peek = read }: MixProjectReader, migrationsFolder: string): Promise<DefinedNames> {
   const sources: string[] = [];
   let folders = ['lib', 'test/support'];
-  for (let listed = 0; folders.length > 0 && sources.length < most; ) {
+  for (let listed = 0; folders.length > 0 && sources.length < maxPathsRead; ) {
     listed += folders.length;
     const paths = (await inBatches(folders, async (folder) => (await list(folder)).map((name) => `${folder}/${name}`))).flat();
     sources.push(...paths.filter((path) => path.endsWith('.ex')));
-    folders = paths.filter((path) => !/\.[^/]*$/.test(path)).slice(0, most - listed);
+    folders = paths.filter((path) => !/\.[^/]*$/.test(path)).slice(0, maxPathsRead - listed);
   }
-  const modules = new Map<string, Origin>();
-  const found = await inBatches(sources.slice(0, most), async (path) => {
+  const modules = new Map<string, DefinitionSite>();
+  const found = await inBatches(sources.slice(0, maxPathsRead), async (path) => {
     const text = (await peek(path)) ?? '';
-    const origin: Origin = [path, checksum(text)];
+    const origin: DefinitionSite = [path, checksum(text)];
     return modulesIn(text).map((name) => [name, origin] as const);
   });
   for (const [name, origin] of found.flat()) modules.set(name, origin);
@@ -27,13 +27,13 @@ export async function definedIn({ list, read, peek = read }: Reading, migrations
   const migrations = (await list(migrationsFolder))
     .filter((name) => /^\d+_.*\.exs$/.test(name))
     .sort((one, other) => Number.parseInt(one, 10) - Number.parseInt(other, 10))
-    .slice(-most)
+    .slice(-maxPathsRead)
     .map((name) => `${migrationsFolder}/${name}`);
   const dump = migrationsFolder.replace(/migrations$/, 'structure.sql');
-  const tables = new Map<string, Origin>();
+  const tables = new Map<string, DefinitionSite>();
   for (const [path, text] of await inBatches([dump, ...migrations], async (path) => [path, (await peek(path)) ?? ''] as const)) {
-    const origin: Origin = [path, checksum(text)];
-    for (const { drops, creates } of stepsIn(text)) {
+    const origin: DefinitionSite = [path, checksum(text)];
+    for (const { drops, creates } of tableChangesIn(text)) {
       if (drops) tables.delete(drops);
       if (creates) tables.set(creates, origin);
     }
@@ -43,7 +43,8 @@ export async function definedIn({ list, read, peek = read }: Reading, migrations
 
 async function inBatches<T>(paths: readonly string[], each: (path: string) => Promise<T>): Promise<T[]> {
   const results: T[] = [];
-  for (let at = 0; at < paths.length; at += atOnce) results.push(...(await Promise.all(paths.slice(at, at + atOnce).map(each))));
+  for (let at = 0; at < paths.length; at += readBatchSize)
+    results.push(...(await Promise.all(paths.slice(at, at + readBatchSize).map(each))));
   return results;
 }
 
@@ -59,33 +60,33 @@ function modulesIn(text: string): readonly string[] {
   const heads = [...text.matchAll(head)];
   // Fast path: most files have a single top-level module.
   if (heads.length <= 1 && !/^\s/.test(heads[0]?.[0] ?? '')) return heads.map(([, name = '']) => name);
-  const code = masked(text);
+  const code = maskLiterals(text);
   const modules: { readonly name: string; readonly end: number }[] = [];
   for (const { index, 0: whole, 1: name = '', 2: block } of code.matchAll(head)) {
     const outer = modules.filter(({ end }) => end > index).at(-1);
-    modules.push({ name: outer ? `${outer.name}.${name}` : name, end: (block && closing(code, index + whole.length)) || index });
+    modules.push({ name: outer ? `${outer.name}.${name}` : name, end: (block && closingOffset(code, index + whole.length)) || index });
   }
   return modules.map(({ name }) => name);
 }
 
-const inEcto = String.raw`table\(\s*[:"]+(\w+)"?(?![^)]*\bprefix:(?!\s*[:"]public\b))`;
-const inSql = String.raw`(?:TABLE|(?:MATERIALIZED\s+)?VIEW)\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?(?:"?public"?\.)?[\\"\x60]*(\w+)(?![\w"]*\.)`;
-const step = new RegExp(
+const ectoTablePattern = String.raw`table\(\s*[:"]+(\w+)"?(?![^)]*\bprefix:(?!\s*[:"]public\b))`;
+const sqlTablePattern = String.raw`(?:TABLE|(?:MATERIALIZED\s+)?VIEW)\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?(?:"?public"?\.)?[\\"\x60]*(\w+)(?![\w"]*\.)`;
+const tableChangePattern = new RegExp(
   [
-    String.raw`\bcreate(?:_if_not_exists)?[\s(]+${inEcto}`,
-    String.raw`\bCREATE\s+(?:UNLOGGED\s+|OR\s+REPLACE\s+)?${inSql}`,
-    String.raw`\bdrop(?:_if_exists)?[\s(]+${inEcto}`,
-    String.raw`\bDROP\s+${inSql}`,
-    String.raw`\brename[\s(]+${inEcto}\),\s*to:\s*${inEcto}`,
-    String.raw`\bALTER\s+${inSql}[\\"\x60]*\s+RENAME\s+TO\s+[\\"\x60]*(\w+)`,
+    String.raw`\bcreate(?:_if_not_exists)?[\s(]+${ectoTablePattern}`,
+    String.raw`\bCREATE\s+(?:UNLOGGED\s+|OR\s+REPLACE\s+)?${sqlTablePattern}`,
+    String.raw`\bdrop(?:_if_exists)?[\s(]+${ectoTablePattern}`,
+    String.raw`\bDROP\s+${sqlTablePattern}`,
+    String.raw`\brename[\s(]+${ectoTablePattern}\),\s*to:\s*${ectoTablePattern}`,
+    String.raw`\bALTER\s+${sqlTablePattern}[\\"\x60]*\s+RENAME\s+TO\s+[\\"\x60]*(\w+)`,
   ].join('|'),
   'gi',
 );
 
 /** Returns the tables of the default schema that a migration creates, drops or renames, in order. Ignores its rollback code. */
-function stepsIn(text: string): readonly { readonly creates: string | undefined; readonly drops: string | undefined }[] {
+function tableChangesIn(text: string): readonly { readonly creates: string | undefined; readonly drops: string | undefined }[] {
   const up = text.replace(/^[ \t]*(?:#|--).*/gm, '').replace(/^([ \t]*)def down\b(?:(?:\(\))?,\s*do:.*|[\s\S]*?^\1end\b)/m, '');
-  return [...up.matchAll(step)].flatMap(({ index, 1: a, 2: b, 3: c, 4: d, 5: from, 6: to, 7: sqlFrom, 8: sqlTo }) => {
+  return [...up.matchAll(tableChangePattern)].flatMap(({ index, 1: a, 2: b, 3: c, 4: d, 5: from, 6: to, 7: sqlFrom, 8: sqlTo }) => {
     // Skip the second argument of `execute/2`, which is the rollback SQL.
     if (/["')],\s*(?:"+|~[sS]\S+)\s*$/.test(up.slice(Math.max(0, index - 80), index))) return [];
     return [{ creates: a ?? b ?? to ?? sqlTo, drops: c ?? d ?? from ?? sqlFrom }];
@@ -93,7 +94,7 @@ function stepsIn(text: string): readonly { readonly creates: string | undefined;
 }
 
 /** Tables that no migration of the project names, with the library that creates them. */
-const ofLibraries: ReadonlyMap<string, string> = new Map([
+const libraryByTable: ReadonlyMap<string, string> = new Map([
   ['schema_migrations', 'Ecto'],
   ['oban_jobs', 'Oban'],
   ['oban_peers', 'Oban'],
@@ -112,19 +113,19 @@ export interface Collision {
  */
 export function collisionOf(
   files: readonly CodeFile[],
-  defined: Defined | undefined,
+  defined: DefinedNames | undefined,
   isNamed: (name: string) => boolean,
 ): Collision | undefined {
   const collisions = files.flatMap(({ path, text, edit }) => {
     if (edit) return [];
     const isMigration = path.includes('/migrations/');
-    const names = isMigration ? stepsIn(text).flatMap(({ creates }) => creates ?? []) : path.endsWith('.ex') ? modulesIn(text) : [];
+    const names = isMigration ? tableChangesIn(text).flatMap(({ creates }) => creates ?? []) : path.endsWith('.ex') ? modulesIn(text) : [];
     const existing = (isMigration ? defined?.tables : defined?.modules) ?? {};
     return names.flatMap((name) => {
       const advice = isNamed(name)
         ? 'Choose another name for the design.'
         : 'The code needs this name: rename yours, or merge the two by hand.';
-      const library = isMigration && ofLibraries.get(name);
+      const library = isMigration && libraryByTable.get(name);
       if (library) return [{ text: `The table \`${name}\` belongs to ${library}. ${advice}`, inPlace: false }];
       const [where, sum] = (Object.hasOwn(existing, name) && existing[name]) || [];
       if (where === undefined || (where === path && sum === checksum(text))) return [];

@@ -3,17 +3,17 @@
  * project's data.
  */
 import { settingsIn } from './config-file';
-import type { Target } from './recipe';
+import type { InstallTarget } from './recipe';
 import { slice } from './source';
 
 /** How each of these packages is named in code, in SQL and in the names of files. */
-const spellings = {
+const libraryNamePatterns = {
   oban: /(?:(?<![A-Za-z])oban|Oban|OBAN)(?![a-z])/,
   fun_with_flags: /fun_?with_?flags/i,
 } as const;
 
 /** Paths of the files that mention a library. */
-export interface Signs {
+export interface LibraryUsage {
   /** `mix.exs` or `mix.lock`, if the library is a dependency. */
   readonly listed: readonly string[];
   readonly configured: readonly string[];
@@ -22,13 +22,17 @@ export interface Signs {
   readonly hasOwnMigration: boolean;
 }
 
-export function namesLibrary(text: string): boolean {
-  return Object.values(spellings).some((spelling) => spelling.test(text));
+export function mentionsLibrary(text: string): boolean {
+  return Object.values(libraryNamePatterns).some((spelling) => spelling.test(text));
 }
 
 /** Finds the files that mention a library. `migration` is the recipe's migration template, used to recognize earlier output. */
-export function signsOf(name: keyof typeof spellings, migration: string, { project, draft, write }: Target): Signs {
-  const spelling = spellings[name];
+export function findLibraryUsage(
+  name: keyof typeof libraryNamePatterns,
+  migration: string,
+  { project, draft, write }: InstallTarget,
+): LibraryUsage {
+  const spelling = libraryNamePatterns[name];
   const { migrationsFolder = 'priv/repo/migrations', configFolder = 'config' } = project;
   const below = (folder: string) => [...project.files.keys()].filter((path) => path.startsWith(`${folder}/`));
   const textOf = (path: string) => draft.read(path) ?? '';

@@ -6,7 +6,7 @@ import { drillPath } from './drill/recipes';
 import { migrationPath } from './migrations';
 import { callbackModuleOf, withCallbackModule, withExtraApplication } from './mix-file';
 import { addPackages } from './packages';
-import type { Piece, Recipe, Target } from './recipe';
+import type { InstallTarget, Recipe, RecipeFile } from './recipe';
 import { applicationModule, isStarted, withChildren } from './supervision';
 import type { Code, ProjectFacts } from './types';
 
@@ -17,7 +17,7 @@ const repoModule = `defmodule MyApp.Repo do
 end
 `;
 
-const repoSettings: readonly Piece[] = [
+const repoSettings: readonly RecipeFile[] = [
   ['config/config.exs', 'import Config\n\nconfig :my_app, ecto_repos: [MyApp.Repo]\n', 'The repo.'],
   [
     'config/runtime.exs',
@@ -34,10 +34,10 @@ end
   ],
 ];
 
-type Installed = Pick<Code, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes'>;
+type InstallResult = Pick<Code, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes'>;
 
 /** Applies a recipe to a draft of the project. `write` renders a template with the project's names. */
-export function install(general: Recipe, project: ProjectFacts, app: string, write: (template: string) => string): Installed {
+export function install(general: Recipe, project: ProjectFacts, app: string, write: (template: string) => string): InstallResult {
   const draft = new Draft(project.files);
   const settings = new Configuration(draft, project.configFolder ?? 'config');
   const paths = project.supervisors ?? [`lib/${app}/application.ex`].filter((path) => project.files.has(path));
@@ -46,7 +46,7 @@ export function install(general: Recipe, project: ProjectFacts, app: string, wri
       paths.map((path) => draft.read(path) ?? ''),
       write(child),
     );
-  const target: Target = { project, app, draft, settings, starts, write };
+  const target: InstallTarget = { project, app, draft, settings, starts, write };
   // Create the main module first, because the first file is the one shown to the user.
   const [first] = general.pieces;
   if (first?.[0].startsWith('lib/')) draft.create(write(first[0]), write(first[1]), first[2]);
@@ -105,7 +105,7 @@ function isInUmbrella({ configFolder }: ProjectFacts): boolean {
 }
 
 /** Adds one template to the draft. Returns its settings if it is a config template, otherwise nothing. */
-function addPiece([path, template, what]: Piece, { project, draft, settings, write }: Target): Code['configuration'] {
+function addPiece([path, template, what]: RecipeFile, { project, draft, settings, write }: InstallTarget): Code['configuration'] {
   const name = write(path.slice(path.lastIndexOf('/') + 1));
   if (path.startsWith('config/')) return [settings.add(name, write(template), write(what))].filter(({ text }) => text !== '');
   const existing = [...project.files.keys(), ...draft.files.map((file) => file.path)];
@@ -118,7 +118,7 @@ function addPiece([path, template, what]: Piece, { project, draft, settings, wri
   return [];
 }
 
-function addChildren(children: readonly string[], found: string | undefined, { app, draft, starts, write }: Target): void {
+function addChildren(children: readonly string[], found: string | undefined, { app, draft, starts, write }: InstallTarget): void {
   const mix = draft.read('mix.exs');
   if (mix === undefined && found === undefined) return;
   const missing = children.filter((child) => !starts(child)).map(write);

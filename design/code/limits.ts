@@ -7,12 +7,14 @@ import type { KindId, OptionId } from '../decide/ids';
  * - `instead`, `steps`: shown in place of starter code, which is generated only if the user picks the option explicitly.
  * - `none`: why code is never generated, and which alternative to use.
  */
-export type Limit = { readonly note: string; readonly instead?: string; readonly steps?: readonly string[] } | { readonly none: string };
+export type RecipeLimitation =
+  | { readonly note: string; readonly instead?: string; readonly steps?: readonly string[] }
+  | { readonly none: string };
 
-type ByOption = Readonly<Partial<Record<OptionId, Limit>>>;
+type LimitationsByOption = Readonly<Partial<Record<OptionId, RecipeLimitation>>>;
 
 /** Marks the generic recipe as starter code. `base` is the kind that this recipe fully implements. */
-const start = (base: KindId, what: string, missing: string): Limit => ({
+const starterCode = (base: KindId, what: string, missing: string): RecipeLimitation => ({
   note: `This code is a starting point: ${what}. ${missing}`,
   instead: `There is no finished code for this. With this option, \`kind: ${base}\` generates ${what} to build on. ${missing}`,
   steps: [
@@ -21,131 +23,145 @@ const start = (base: KindId, what: string, missing: string): Limit => ({
     'Drill the result on real nodes, through a partition and a restart.',
   ],
 });
-const store = (missing: string) => start('state', 'a general key-value store', missing);
-const map = (missing: string) => start('state', 'a general replicated map', missing);
-const router = (missing: string) => start('data', 'a router between the databases', missing);
-const noCode = (why: string, instead: string): Limit => ({ none: `There is no code, because ${why}. Use ${instead} instead.` });
+const storeStarter = (missing: string) => starterCode('state', 'a general key-value store', missing);
+const mapStarter = (missing: string) => starterCode('state', 'a general replicated map', missing);
+const routerStarter = (missing: string) => starterCode('data', 'a router between the databases', missing);
+const noCode = (why: string, instead: string): RecipeLimitation => ({ none: `There is no code, because ${why}. Use ${instead} instead.` });
 
-const stock = store(
+const stockStarter = storeStarter(
   'Check and decrement the quantity in one conditional write, and record the order id in it, so that a retry takes nothing.',
 );
-const ledger = store('It writes one key at a time: a transfer between two accounts must be one atomic change with an idempotency key.');
-const owners = store('Starting the processes, and taking over from a dead owner, are yours to write.');
-const sessions = store('Nothing expires: store an expiry with each session, check it on every read, and delete old ones.');
-const history = store('Ordering, paging and deleting old messages are yours to write.');
+const ledgerStarter = storeStarter(
+  'It writes one key at a time: a transfer between two accounts must be one atomic change with an idempotency key.',
+);
+const entityStarter = storeStarter('Starting the processes, and taking over from a dead owner, are yours to write.');
+const sessionStarter = storeStarter('Nothing expires: store an expiry with each session, check it on every read, and delete old ones.');
+const messagingStarter = storeStarter('Ordering, paging and deleting old messages are yours to write.');
 
-const keys = store(
+const idempotencyStarter = storeStarter(
   'Create the key before the work, and skip the work if it exists. Expiry, and recovery after a crash, are yours to write.',
 );
-const revoked = store(
+const revocationStarter = storeStarter(
   'Write the id of a token to revoke it, and refuse a token whose id is there. Deleting expired ids is yours to write.',
 );
-const lock = { log: start('events', 'a producer and a consumer', 'Publish each command with its key, and do the work in the consumer.') };
+const lockLimitations = {
+  log: starterCode('events', 'a producer and a consumer', 'Publish each command with its key, and do the work in the consumer.'),
+};
 
-const limits: Readonly<Partial<Record<KindId, ByOption>>> = {
+const limits: Readonly<Partial<Record<KindId, LimitationsByOption>>> = {
   inventory: {
-    'raft-groups': stock,
-    'key-value': stock,
-    khepri: stock,
-    etcd: stock,
-    mnesia: stock,
-    shards: router('For the stock in each, generate the code of the option Postgres.'),
+    'raft-groups': stockStarter,
+    'key-value': stockStarter,
+    khepri: stockStarter,
+    etcd: stockStarter,
+    mnesia: stockStarter,
+    shards: routerStarter('For the stock in each, generate the code of the option Postgres.'),
     redis: noCode('a Redis failover can lose sales and sell the same units again', 'Postgres or Raft'),
     'delta-crdt': noCode('two nodes can both sell the last item, and no merge undoes that', 'Postgres or Raft'),
   },
   money: {
-    shards: router('Generate the ledger with the option Postgres. A transfer between two databases is not atomic.'),
-    ra: ledger,
-    'key-value': ledger,
+    shards: routerStarter('Generate the ledger with the option Postgres. A transfer between two databases is not atomic.'),
+    ra: ledgerStarter,
+    'key-value': ledgerStarter,
     mnesia: noCode('Mnesia acknowledges a transaction before it is safely on disk', 'Postgres'),
     redis: noCode('a Redis failover can lose acknowledged payments', 'Postgres'),
     'delta-crdt': noCode('two nodes can spend the same balance, and a merge can keep half of a transfer', 'Postgres'),
   },
   data: {
     shards: { note: 'Run your queries inside `run/2`. Unique indexes and transactions do not span databases.' },
-    'delta-crdt': map('It is in memory only and enforces no uniqueness, so keep the original elsewhere.'),
+    'delta-crdt': mapStarter('It is in memory only and enforces no uniqueness, so keep the original elsewhere.'),
   },
   entity: {
-    log: start('events', 'a producer and a consumer', 'Starting, rebuilding and stopping the processes of a partition are yours to write.'),
-    presence: start('presence', 'a list of processes', 'Starting them and calling them are yours to write.'),
-    batches: start(
+    log: starterCode(
+      'events',
+      'a producer and a consumer',
+      'Starting, rebuilding and stopping the processes of a partition are yours to write.',
+    ),
+    presence: starterCode('presence', 'a list of processes', 'Starting them and calling them are yours to write.'),
+    batches: starterCode(
       'last-seen',
       'a write buffer',
       'For the processes, generate the code of a hash ring, and put each change into the buffer.',
     ),
-    ra: owners,
-    'raft-groups': owners,
-    'delta-crdt': map('Put each process’s state into it. Restarting the processes of a lost node is yours to write.'),
-    'ring-copies': store('It holds the state, and starts no process: update the value of an id where you would call its process.'),
+    ra: entityStarter,
+    'raft-groups': entityStarter,
+    'delta-crdt': mapStarter('Put each process’s state into it. Restarting the processes of a lost node is yours to write.'),
+    'ring-copies': storeStarter('It holds the state, and starts no process: update the value of an id where you would call its process.'),
     'separate-clusters': {
       none: 'There is no code, because the routing between regions depends on your API. Decide again for one region to get the code for its processes.',
     },
   },
-  job: { log: start('events', 'a producer and a consumer', 'Schedules and delayed retries are yours to write.') },
+  job: { log: starterCode('events', 'a producer and a consumer', 'Schedules and delayed retries are yours to write.') },
   leader: {
-    etcd: start('lock', 'a lock for each key', 'On every node, call `run/2` in a loop with one key, and lead inside its function.'),
-    'key-value': start(
+    etcd: starterCode('lock', 'a lock for each key', 'On every node, call `run/2` in a loop with one key, and lead inside its function.'),
+    'key-value': starterCode(
       'lock',
       'a lock without renewal',
       'On every node, call `run/2` in a loop with one key, and keep each turn under 20 seconds.',
     ),
   },
-  lock,
-  'best-effort-lock': lock,
+  lock: lockLimitations,
+  'best-effort-lock': lockLimitations,
   idempotency: {
-    'key-value': keys,
-    ra: keys,
+    'key-value': idempotencyStarter,
+    ra: idempotencyStarter,
   },
   revocation: {
-    'key-value': revoked,
+    'key-value': revocationStarter,
   },
   leaderboard: {
-    batches: start('counter', 'a total for each player', 'Index the totals, and read the top with `ORDER BY`.'),
+    batches: starterCode('counter', 'a total for each player', 'Index the totals, and read the top with `ORDER BY`.'),
   },
   place: {
-    'key-value': store('Keep the holders of a room in one record, and check their number before each conditional write.'),
+    'key-value': storeStarter('Keep the holders of a room in one record, and check their number before each conditional write.'),
     ra: { note: 'A room is an item whose quantity is its number of places: reserve one unit to join, and release it to leave.' },
   },
   session: {
-    'key-value': sessions,
-    mnesia: sessions,
-    ra: sessions,
+    'key-value': sessionStarter,
+    mnesia: sessionStarter,
+    ra: sessionStarter,
     'local-cache': noCode('only one node would know a session, and every deploy would log everybody out', 'a signed cookie or Redis'),
   },
   cart: { 'local-cache': noCode('only one node would have a cart, and every deploy would empty it', 'Postgres or a signed cookie') },
   presence: {
-    'counters-per-node': start('counter', 'a counter', 'It lists nobody: add 1 when a connection opens, and subtract 1 when it closes.'),
-    'delta-crdt': map('Put each user on connect and on every heartbeat, and start it with `max_age`, or a crashed node’s users stay.'),
+    'counters-per-node': starterCode(
+      'counter',
+      'a counter',
+      'It lists nobody: add 1 when a connection opens, and subtract 1 when it closes.',
+    ),
+    'delta-crdt': mapStarter(
+      'Put each user on connect and on every heartbeat, and start it with `max_age`, or a crashed node’s users stay.',
+    ),
   },
-  counter: { ra: store('Add to a total by reading it and writing it back with its version, and retry on a conflict.') },
+  counter: { ra: storeStarter('Add to a total by reading it and writing it back with its version, and retry on a conflict.') },
   cache: {
-    'delta-crdt': map('Start it with `max_age`, or entries never expire. Loading on a miss is yours to write.'),
+    'delta-crdt': mapStarter('Start it with `max_age`, or entries never expire. Loading on a miss is yours to write.'),
     ra: noCode('every entry would be written to disk by a quorum, and never expire', 'a cache on each node'),
   },
   metadata: {
-    batches: start('last-seen', 'a write buffer', 'The table in memory, and loading it from the database, are yours to write.'),
+    batches: starterCode('last-seen', 'a write buffer', 'The table in memory, and loading it from the database, are yours to write.'),
     redis: { note: 'Entries expire after 24 hours: write them again before that, or pass a longer expiry to `put/3`.' },
-    shards: router('The table of entries and its queries are yours to write.'),
+    shards: routerStarter('The table of entries and its queries are yours to write.'),
   },
   messaging: {
-    'key-value': history,
-    ra: history,
-    shards: router('For the messages in each, generate the code that stores and announces them.'),
+    'key-value': messagingStarter,
+    ra: messagingStarter,
+    shards: routerStarter('For the messages in each, generate the code that stores and announces them.'),
     'delta-crdt': noCode('every node would hold every message in memory, in no order', '`Phoenix.PubSub` with a table'),
   },
   events: {
-    'raft-groups': store('Appending, consumer offsets, redelivery and retention are yours to write.'),
-    shards: router('The table of events, and consumers that poll every database, are yours to write.'),
+    'raft-groups': storeStarter('Appending, consumer offsets, redelivery and retention are yours to write.'),
+    shards: routerStarter('The table of events, and consumers that poll every database, are yours to write.'),
     mnesia: noCode('Mnesia has no queue: no order, acknowledgement or redelivery', 'Oban or a log'),
   },
-  document: { 'delta-crdt': map('It merges fields, not text: of two concurrent edits to one field, one is lost.') },
+  document: { 'delta-crdt': mapStarter('It merges fields, not text: of two concurrent edits to one field, one is lost.') },
   'last-seen': {
-    'delta-crdt': map('Let one node write each device: of two concurrent reports, the older one can win.'),
-    log: start('events', 'a producer and a consumer', 'Use the device as the key. Storing its newest report is yours to write.'),
-    shards: router('For the reports in each, generate the code of the option Postgres.'),
+    'delta-crdt': mapStarter('Let one node write each device: of two concurrent reports, the older one can win.'),
+    log: starterCode('events', 'a producer and a consumer', 'Use the device as the key. Storing its newest report is yours to write.'),
+    shards: routerStarter('For the reports in each, generate the code of the option Postgres.'),
   },
   measurements: {
-    shards: router('For the rows in each, generate the code of the option Postgres.'),
+    shards: routerStarter('For the rows in each, generate the code of the option Postgres.'),
     'delta-crdt': noCode('every node would hold every row in memory, without a limit', 'batched inserts'),
   },
   'rate-limit': {
@@ -157,10 +173,10 @@ const limits: Readonly<Partial<Record<KindId, ByOption>>> = {
   },
   ids: {
     redis: { note: '`add/1` returns the next number. Put a unique index on it: a failover can issue a number twice.' },
-    ra: store('Issue a number by reading the last one and writing the next with its version, and retry on a conflict.'),
+    ra: storeStarter('Issue a number by reading the last one and writing the next with its version, and retry on a conflict.'),
   },
 };
 
-export function limitOf(kind: KindId, option: OptionId): Limit | undefined {
+export function recipeLimitationOf(kind: KindId, option: OptionId): RecipeLimitation | undefined {
   return limits[kind]?.[option];
 }

@@ -2,7 +2,7 @@
  * Breaks the lines that a project's names have made too long, as `mix format` does. The design page has neither Elixir nor a parser, so this
  * covers the expressions that templates use. `test/elixir/code.test.ts` compares it with the real formatter.
  */
-import { closing, lineLength, masked, slice, split } from './source';
+import { closingOffset, lineLength, maskLiterals, slice, splitTopLevel } from './source';
 
 /** Binary operators, from the lowest precedence to the highest. */
 const operators = [' <- ', ' = ', ' || ', ' == ', ' |> ', ' ++ '];
@@ -17,15 +17,15 @@ const fits = (text: string, column: number): boolean => column + text.length <= 
 export function withLineBreaks(text: string, original = ''): string {
   const isTooLong = (line: string) => !fits(line, 0) && !original.includes(line.trim().replace(/,$/, ''));
   if (!text.split('\n').some(isTooLong)) return text;
-  const lines = withClausesBroken(text, isTooLong).split('\n');
-  const code = masked(lines.join('\n'));
+  const lines = wrapClauses(text, isTooLong).split('\n');
+  const code = maskLiterals(lines.join('\n'));
   const result: string[] = [];
   let offset = 0;
   for (const [index, line] of lines.entries()) {
     const isInHeredoc = offset > 0 && code[offset - 1] !== '\n';
     offset += line.length + 1;
     const needsBreak = isTooLong(line) && !isInHeredoc && !/^ *#/.test(line);
-    const laidOut = needsBreak ? brokenLine(line) : line;
+    const laidOut = needsBreak ? wrapLine(line) : line;
     if (!needsBreak || !isStatement(line, lines[index - 1] ?? '')) {
       result.push(laidOut);
       continue;
@@ -41,7 +41,7 @@ export function withLineBreaks(text: string, original = ''): string {
 }
 
 /** If one clause of a block needs a second line, all of them get one. */
-function withClausesBroken(text: string, isTooLong: (line: string) => boolean): string {
+function wrapClauses(text: string, isTooLong: (line: string) => boolean): string {
   return text.replace(/(?:^ *#.*\n|^.* -> .*\n)+/gm, (block) => {
     const arrowIn = (line: string) => outlineOf(line).indexOf(' -> ');
     if (!block.split('\n').some((line) => isTooLong(line) && arrowIn(line) >= 0)) return block;
@@ -54,11 +54,11 @@ function withClausesBroken(text: string, isTooLong: (line: string) => boolean): 
 }
 
 function isStatement(line: string, previous: string): boolean {
-  return !/^ *(?:@|\|>)|(?:,| do)$/.test(line) && !/[,=([{:]$/.test(masked(previous));
+  return !/^ *(?:@|\|>)|(?:,| do)$/.test(line) && !/[,=([{:]$/.test(maskLiterals(previous));
 }
 
 /** Wraps one line. As in `mix format`, a trailing `do` does not count towards its length. */
-function brokenLine(line: string): string {
+function wrapLine(line: string): string {
   const [, indentation = '', expression = '', end = ''] = /^( *)(.*?)(,| do)?$/.exec(line) ?? [];
   return indentation + layout(expression, indentation.length, indentation.length, end === ',') + end;
 }
@@ -70,7 +70,7 @@ function layout(text: string, indent: number, column = indent, hasComma = false)
   const [key] = keywordKey.exec(outline) ?? [];
   if (key) return withOperand(key, text.slice(key.length), indent, column);
   const [head] = /^fn\b.*?->(?=.* end$)/.exec(text) ?? [];
-  if (head) return `${head}${stacked([text.slice(head.length + 1, -' end'.length)], indent + 2)}${newline(indent)}end`;
+  if (head) return `${head}${onePerLine([text.slice(head.length + 1, -' end'.length)], indent + 2)}${newline(indent)}end`;
   const [name] = /^@?[a-z]\w* (?![=<|+-])/.exec(outline) ?? [];
   if (name) return callWithoutParentheses(name, itemsOf(text.slice(name.length)), indent, column);
   const operator = operators.find((one) => outline.includes(one));
@@ -83,23 +83,23 @@ function layout(text: string, indent: number, column = indent, hasComma = false)
   if (before === undefined) return text;
   const items = itemsOf(text.slice(before.length, before.length + inside.length));
   if (before === '{') return `{${tupleItems(items, indent + 1, column + 1, hasComma ? '},' : '}')}}`;
-  return bracketed(text.slice(0, before.length), items, indent, column) + after;
+  return layoutBracketed(text.slice(0, before.length), items, indent, column) + after;
 }
 
 /** Masks the contents of brackets and functions with `_`, which leaves the outermost operators. */
 function outlineOf(text: string): string {
-  const code = masked(text);
+  const code = maskLiterals(text);
   let outline = '';
   for (const { index, 0: opener } of code.matchAll(/[([{]|\bfn\b/g)) {
     if (index < outline.length) continue;
     const start = index + opener.length;
-    outline = (outline + code.slice(outline.length, start)).padEnd(closing(code, start) ?? code.length, '_');
+    outline = (outline + code.slice(outline.length, start)).padEnd(closingOffset(code, start) ?? code.length, '_');
   }
   return outline + code.slice(outline.length);
 }
 
 function itemsOf(text: string): readonly string[] {
-  return split(masked(text), { start: 0, end: text.length }).map((range) => slice(text, range));
+  return splitTopLevel(maskLiterals(text), { start: 0, end: text.length }).map((range) => slice(text, range));
 }
 
 /** Separates positional arguments from trailing keywords. */
@@ -108,7 +108,7 @@ function argumentsOf(items: readonly string[]): readonly [positional: readonly s
 }
 
 /** Puts each item on a line of its own. */
-function stacked(items: readonly string[], indent: number): string {
+function onePerLine(items: readonly string[], indent: number): string {
   return items.map((item, index) => newline(indent) + layout(item, indent, indent, index < items.length - 1)).join(',');
 }
 
@@ -119,30 +119,31 @@ function canHang(text: string, column: number): boolean {
 
 function withOperand(left: string, right: string, indent: number, column: number): string {
   const start = column + left.length;
-  return canHang(right, start) ? left + layout(right, indent, start) : left.trimEnd() + stacked([right], indent + 2);
+  return canHang(right, start) ? left + layout(right, indent, start) : left.trimEnd() + onePerLine([right], indent + 2);
 }
 
 function callWithoutParentheses(name: string, items: readonly string[], indent: number, column: number): string {
   const [positional, keywords] = argumentsOf(items);
   const head = name + positional.join(', ');
   const alignsKeywords = name === 'for ' || name === 'with ';
-  if (keywords.length > 0 && !alignsKeywords && fits(head, column)) return `${head},${stacked(keywords, indent + 2)}`;
-  return name + stacked(items, column + name.length).trimStart();
+  if (keywords.length > 0 && !alignsKeywords && fits(head, column)) return `${head},${onePerLine(keywords, indent + 2)}`;
+  return name + onePerLine(items, column + name.length).trimStart();
 }
 
 /** Lays out a call, list or map up to its closing bracket. */
-function bracketed(open: string, items: readonly string[], indent: number, column: number): string {
+function layoutBracketed(open: string, items: readonly string[], indent: number, column: number): string {
   if (open.endsWith('(')) {
     const [positional, keywords] = argumentsOf(items);
     // `mix format` does not count the closing parenthesis after keyword arguments towards the line length.
     if (keywords.length > 0 && fits(open + items.join(', '), column)) return open + items.join(', ');
     const head = `${open}${positional.join(', ')},`;
-    if (keywords.length > 0 && positional.length > 0 && fits(head, column)) return head + stacked(keywords, indent + 2) + newline(indent);
+    if (keywords.length > 0 && positional.length > 0 && fits(head, column))
+      return head + onePerLine(keywords, indent + 2) + newline(indent);
     const last = items.at(-1) ?? '';
     const leading = open + [...items.slice(0, -1), ''].join(', ');
     if (canHang(last, column + leading.length)) return leading + layout(last, indent, column + leading.length);
   }
-  return open + stacked(items, indent + 2) + newline(indent);
+  return open + onePerLine(items, indent + 2) + newline(indent);
 }
 
 /** Lays out tuple items, as many per line as fit. Trailing keywords wrap as one group. */
@@ -152,7 +153,7 @@ function tupleItems(items: readonly string[], indent: number, column: number, en
   for (const item of [...rest, ...(keywords.length > 0 ? [keywords.join(', ')] : [])]) {
     const line = (' '.repeat(column) + text).split('\n').at(-1) ?? '';
     if (fits(`${line}, ${item}${item.endsWith(items.at(-1) ?? '') ? end : ','}`, 0)) text += `, ${item}`;
-    else text += `,${stacked(fits(item, indent) ? [item] : itemsOf(item), indent)}`;
+    else text += `,${onePerLine(fits(item, indent) ? [item] : itemsOf(item), indent)}`;
   }
   return text;
 }

@@ -1,6 +1,6 @@
 /** Reads the application and dependencies from a mix.exs, and makes the edits that generated code needs. */
 import { applyEdits, difference, indentationAt, lineEnding, type Range, type TextEdit } from '../../core/text/positions';
-import { closing, keywordIn, type List, listAt, masked, slice, withItems } from './source';
+import { closingOffset, keywordIn, type List, listAt, maskLiterals, slice, withItems } from './source';
 import type { Code } from './types';
 
 export interface DependenciesEdit {
@@ -11,7 +11,7 @@ export interface DependenciesEdit {
 }
 
 /** A package that a mix.exs lists. */
-export interface Listed {
+export interface MixDependency {
   readonly name: string;
   /** Absent for a Git or path dependency. */
   readonly requirement?: { readonly text: string; readonly range: Range };
@@ -21,23 +21,23 @@ export interface Listed {
 
 /** Returns the `app:` name of a mix.exs, or undefined if it has none, as at an umbrella root. */
 export function applicationOf(text: string): string | undefined {
-  const code = masked(text);
+  const code = maskLiterals(text);
   const [, name, attribute] = /(?:^|\[|,)[ \t]*app:\s*(?::([a-z]\w*)|@(\w+))/m.exec(code.replace(/\{[^{}]*\}/g, '')) ?? [];
   return attribute === undefined ? name : new RegExp(`@${attribute}\\s+:([a-z]\\w*)`).exec(code)?.[1];
 }
 
 /** The module that starts the application: `mod:`. */
 export function callbackModuleOf(text: string): string | undefined {
-  return /\bmod:\s*\{\s*([A-Z][\w.]*)/.exec(masked(text))?.[1];
+  return /\bmod:\s*\{\s*([A-Z][\w.]*)/.exec(maskLiterals(text))?.[1];
 }
 
 /** The packages that a mix.exs lists: in `deps`, and in the functions and attributes that are named like `test_deps`. */
-export function listedIn(text: string): readonly Listed[] {
-  const code = masked(text);
+export function mixDependenciesIn(text: string): readonly MixDependency[] {
+  const code = maskLiterals(text);
   const starts = [...code.matchAll(/\bdefp?\s+\w*deps\w*\s*(?:\([^)]*\)\s*)?do\b(?!:)|(?:\bdeps:|@\w*deps|deps\w*(?:\(\))?,\s*do:)\s*\[/g)];
   const tuples = starts.flatMap(({ index, 0: head }) => {
     const from = index + head.length;
-    return [...code.slice(from, closing(code, from) ?? from).matchAll(/\{\s*:(\w+)\s*,/g)].map((found) => ({
+    return [...code.slice(from, closingOffset(code, from) ?? from).matchAll(/\{\s*:(\w+)\s*,/g)].map((found) => ({
       name: found[1] ?? '',
       items: listAt(code, from + found.index)?.items ?? [],
     }));
@@ -56,9 +56,9 @@ export function listedIn(text: string): readonly Listed[] {
 /** Appends packages to the list literal in `deps/0`, `deps:` or `@deps`. Returns undefined if there is no such list. */
 export function dependenciesEdit(text: string, dependencies: Code['dependencies']): DependenciesEdit | undefined {
   const plain = lineEnding(text) === '\r\n' ? text.replaceAll('\r\n', '\n') : text;
-  const list = returnedList(plain, 'deps') ?? listAfter(masked(plain), /(?:\bdeps:|@deps)\s*\[/);
+  const list = returnedList(plain, 'deps') ?? listAfter(maskLiterals(plain), /(?:\bdeps:|@deps)\s*\[/);
   if (!list) return undefined;
-  const listed = listedIn(text).map(({ name }) => name);
+  const listed = mixDependenciesIn(text).map(({ name }) => name);
   const present = dependencies.map(({ name }) => name).filter((name) => listed.includes(name));
   const missing = dependencies.filter(({ name }) => !listed.includes(name)).map(dependencyText);
   if (missing.length === 0) return { present };
@@ -77,7 +77,7 @@ export function withCallbackModule(text: string, module: string): string | undef
 
 /** Adds an OTP application to `extra_applications`. Returns undefined if that is not a list literal. */
 export function withExtraApplication(text: string, name: string): string | undefined {
-  const code = masked(text);
+  const code = maskLiterals(text);
   if (new RegExp(`applications:\\s*\\[[^\\]]*(?::${name}\\b|\\b${name}:)`).test(code)) return text;
   if (!/\bextra_applications:/.test(code)) return withApplicationKey(text, `extra_applications: [:logger, :${name}]`);
   const list = listAfter(code, /\bextra_applications:\s*\[/);
@@ -86,7 +86,7 @@ export function withExtraApplication(text: string, name: string): string | undef
 }
 
 function withApplicationKey(text: string, entry: string): string | undefined {
-  const code = masked(text);
+  const code = maskLiterals(text);
   if (/\bdef\s+application\b/.test(code)) {
     const list = returnedList(text, 'application');
     return list && withItems(text, list, [entry]);
@@ -99,7 +99,7 @@ function withApplicationKey(text: string, entry: string): string | undefined {
 
 /** Returns the list literal that starts the body of the zero-arity function `name`. */
 function returnedList(text: string, name: string): List | undefined {
-  return listAfter(masked(text), new RegExp(`\\bdefp?\\s+${name}\\b\\s*(?:\\(\\s*\\)\\s*)?(?:do\\b|,\\s*do:)\\s*\\[`));
+  return listAfter(maskLiterals(text), new RegExp(`\\bdefp?\\s+${name}\\b\\s*(?:\\(\\s*\\)\\s*)?(?:do\\b|,\\s*do:)\\s*\\[`));
 }
 
 function listAfter(code: string, head: RegExp): List | undefined {

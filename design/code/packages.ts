@@ -4,14 +4,14 @@ import { packageOf } from '../../core/libraries/functions';
 import { compareVersions } from '../../core/libraries/versions';
 import { applyEdits } from '../../core/text/positions';
 import type { Draft } from './draft';
-import { dependenciesEdit, dependencyText, listedIn } from './mix-file';
+import { dependenciesEdit, dependencyText, mixDependenciesIn } from './mix-file';
 import type { Code, ProjectFacts } from './types';
 
 /** Maps a package to another that always pulls it in as a dependency. */
-const broughtBy: Readonly<Record<string, string>> = { phoenix_pubsub: 'phoenix', ecto: 'ecto_sql' };
+const parentPackageOf: Readonly<Record<string, string>> = { phoenix_pubsub: 'phoenix', ecto: 'ecto_sql' };
 
 /** Packages that a whole application builds on. Upgrading one is a major task, so the user gets a note instead of an edit. */
-const foundations = ['phoenix', 'phoenix_pubsub', 'ecto', 'ecto_sql', 'postgrex', 'jason'];
+const manualUpgradePackages = ['phoenix', 'phoenix_pubsub', 'ecto', 'ecto_sql', 'postgrex', 'jason'];
 
 /** Adds the missing packages to mix.exs and raises requirements that are too low. Returns the missing ones. */
 export function addPackages(
@@ -24,7 +24,7 @@ export function addPackages(
     name,
     requirement: requirements[name] ?? packageOf(name)?.requirement ?? '>= 0.0.0',
   }));
-  const missing = wanted.filter(({ name }) => ![name, broughtBy[name] ?? name].some((one) => project.dependencies.includes(one)));
+  const missing = wanted.filter(({ name }) => ![name, parentPackageOf[name] ?? name].some((one) => project.dependencies.includes(one)));
   for (const one of wanted) checkVersion(draft, one, project.locked?.[one.name]);
   const mix = draft.read('mix.exs');
   if (mix === undefined || missing.length === 0) return missing;
@@ -37,15 +37,16 @@ export function addPackages(
 
 function checkVersion(draft: Draft, { name, requirement }: Code['dependencies'][number], locked: string | undefined): void {
   const mix = draft.read('mix.exs') ?? '';
-  const listed = listedIn(mix).find((one) => one.name === name);
+  const listed = mixDependenciesIn(mix).find((one) => one.name === name);
   if (listed?.notInProduction) draft.notes.push(`mix.exs lists ${name} with \`only:\`. Remove that: the code needs it in production.`);
   const bounds = [...requirement.matchAll(/(?:~>|>=)\s*([\d.]+)/g)].map(([, version = '0']) => version);
   const lowest = bounds.sort(compareVersions).at(-1) ?? '0';
   const allowed = listed?.requirement;
-  const isTooOld = locked ? compareVersions(locked, lowest) < 0 : allowed !== undefined && endsBelow(allowed.text, lowest);
+  const isTooOld = locked ? compareVersions(locked, lowest) < 0 : allowed !== undefined && allowsOnlyOlderThan(allowed.text, lowest);
   if (!isTooOld) return;
   const facts = `The code is written for ${name} \`${requirement}\`, and the project has ${locked || `\`${allowed?.text}\``}.`;
-  if (!allowed || foundations.includes(name)) return void draft.notes.push(`${facts} Upgrade it, or check the code against that version.`);
+  if (!allowed || manualUpgradePackages.includes(name))
+    return void draft.notes.push(`${facts} Upgrade it, or check the code against that version.`);
   draft.edit('mix.exs', applyEdits(mix, [{ range: allowed.range, newText: JSON.stringify(requirement) }]), `Upgrades ${name}.`);
   draft.notes.push(
     `${facts} With the new requirement in mix.exs, run \`mix deps.update ${name}\`, and check its changelog for your existing calls.`,
@@ -53,7 +54,7 @@ function checkVersion(draft: Draft, { name, requirement }: Code['dependencies'][
 }
 
 /** Whether every version that a requirement allows is older than this one. */
-function endsBelow(requirement: string, version: string): boolean {
+function allowsOnlyOlderThan(requirement: string, version: string): boolean {
   return requirement.split(/\bor\b/).every((alternative) =>
     [...alternative.matchAll(/(~>|[<>=!]=|[<>])?\s*(\d+(?:\.\d+)*)\S*/g)].some(([, operator = '==', bound = '']) => {
       if (operator === '<') return compareVersions(bound, version) <= 0;

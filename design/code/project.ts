@@ -3,14 +3,14 @@ import { byAddress } from '../../core/libraries/libcluster';
 import { readLock } from '../../core/libraries/versions';
 import type { Database } from '../decide/project';
 import { configFiles, settingsIn } from './config-file';
-import { definedIn } from './defined';
-import { namesLibrary } from './in-use';
-import { applicationOf, callbackModuleOf, listedIn } from './mix-file';
+import { readDefinedNames } from './defined';
+import { mentionsLibrary } from './in-use';
+import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
 import { underscored } from './names';
 import { obanFiles } from './oban/instance';
-import { masked, slice, withoutAliases } from './source';
+import { maskLiterals, slice, withoutAliases } from './source';
 import { pubsubIn } from './supervision';
-import type { ProjectFacts, Reading } from './types';
+import type { MixProjectReader, ProjectFacts } from './types';
 
 const databases: readonly (readonly [Database, driver: string, adapter: string])[] = [
   ['PostgreSQL', 'postgrex', 'Postgres'],
@@ -20,7 +20,7 @@ const databases: readonly (readonly [Database, driver: string, adapter: string])
 ];
 
 /** Tolerates missing files. Migrations are recorded with empty text, unless they mention a library that owns tables. */
-export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
+export async function projectFacts(reading: MixProjectReader): Promise<ProjectFacts> {
   const { read, peek = read, list, now } = reading;
   const files = new Map<string, string>();
   const keep = async (path: string) => {
@@ -32,8 +32,8 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
   const pathUnder = (key: string) => new RegExp(`^[^#\\n]*\\b${key}:\\s*"([^"#]+)"`, 'm').exec(mix)?.[1];
   const app = applicationOf(mix);
   const appsPath = pathUnder('apps_path');
-  const module = /\bdefmodule\s+([A-Z][\w.]*)\.(?:MixProject|Mixfile)\b/.exec(masked(mix))?.[1];
-  const dependencies = [...new Set(listedIn(mix).map(({ name }) => name))];
+  const module = /\bdefmodule\s+([A-Z][\w.]*)\.(?:MixProject|Mixfile)\b/.exec(maskLiterals(mix))?.[1];
+  const dependencies = [...new Set(mixDependenciesIn(mix).map(({ name }) => name))];
   const lock = readLock((await read(pathUnder('lockfile') ?? 'mix.lock')) ?? '');
   const configFolder = pathUnder('config_path')?.replace(/\/[^/]*$/, '') ?? 'config';
   for (const name of configFiles) await keep(`${configFolder}/${name}`);
@@ -45,8 +45,8 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
   const repoFile = app === undefined ? '' : ((await keep(`lib/${app}/repo.ex`)) ?? '');
   const repo =
     /[A-Z][\w.]*/.exec((repos.find((one) => one.app === app) ?? repos[0])?.text ?? '')?.[0] ??
-    /\bdefmodule\s+([\w.]+)\s+do\b[\s\S]*\buse Ecto\.Repo\b/.exec(masked(repoFile))?.[1];
-  const repoCode = masked((repo && (await read(`lib/${underscored(repo)}.ex`))) || repoFile);
+    /\bdefmodule\s+([\w.]+)\s+do\b[\s\S]*\buse Ecto\.Repo\b/.exec(maskLiterals(repoFile))?.[1];
+  const repoCode = maskLiterals((repo && (await read(`lib/${underscored(repo)}.ex`))) || repoFile);
   const [database] =
     databases.find(([, , adapter]) => repoCode.includes(`Ecto.Adapters.${adapter}`)) ??
     databases.find(([, driver]) => dependencies.includes(driver)) ??
@@ -56,7 +56,7 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
   const migrationsFolder = `${priv ?? `priv/${underscored(repo?.split('.').at(-1) ?? 'Repo')}`}/migrations`;
   for (const name of await list(migrationsFolder)) {
     const text = (name.endsWith('.exs') && (await peek(`${migrationsFolder}/${name}`))) || '';
-    files.set(`${migrationsFolder}/${name}`, namesLibrary(text) ? text : '');
+    files.set(`${migrationsFolder}/${name}`, mentionsLibrary(text) ? text : '');
   }
 
   const supervisors = app === undefined ? new Map<string, string>() : await supervisorsOf(app, callbackModuleOf(mix), read);
@@ -66,7 +66,7 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
   if (app !== undefined) for (const [path, text] of await obanFiles(app, [...setup.values()], { read, list })) files.set(path, text);
   const pubsub =
     [...supervisors.values()].flatMap((text) => pubsubIn(text) ?? [])[0] ??
-    settings.flatMap(({ text }) => /\bpubsub_server:\s*([A-Z][\w.]*)/.exec(masked(text))?.[1] ?? [])[0];
+    settings.flatMap(({ text }) => /\bpubsub_server:\s*([A-Z][\w.]*)/.exec(maskLiterals(text))?.[1] ?? [])[0];
   return {
     ...(app !== undefined && { app }),
     ...(app !== undefined && module !== undefined && { module }),
@@ -81,7 +81,7 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
     configFolder,
     migrationsFolder,
     supervisors: [...supervisors.keys()],
-    ...(files.has('mix.exs') && { defined: await definedIn(reading, migrationsFolder) }),
+    ...(files.has('mix.exs') && { defined: await readDefinedNames(reading, migrationsFolder) }),
     now,
     files,
   };
@@ -93,7 +93,7 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
  */
 function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: readonly string[]): string | undefined {
   if (dependencies.includes('ra') || dependencies.includes('khepri')) return undefined;
-  const sources = [...setup].map(([path, text]) => ({ path, code: withoutAliases(masked(text)) }));
+  const sources = [...setup].map(([path, text]) => ({ path, code: withoutAliases(maskLiterals(text)) }));
   const find = (pattern: RegExp) => sources.flatMap(({ path, code }) => (code.match(pattern) ?? []).map((name) => ({ path, name })));
   if (find(/\bKubernetes\.DNSSRV\b|\bmode:\s*:hostname\b/g).length > 0) return undefined;
   const strategies = find(/\bCluster\.Strategy\.[\w.]+/g);
@@ -102,19 +102,23 @@ function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: re
 }
 
 /** Reads the application module and the supervisors below it. Finds only modules at their conventional paths. */
-async function supervisorsOf(app: string, callback: string | undefined, read: Reading['read']): Promise<ReadonlyMap<string, string>> {
+async function supervisorsOf(
+  app: string,
+  callback: string | undefined,
+  read: MixProjectReader['read'],
+): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   for (const path of [...(callback ? [`lib/${underscored(callback)}.ex`] : []), `lib/${app}/application.ex`, `lib/${app}.ex`]) {
     const text = found.size === 0 ? await read(path) : undefined;
-    if (text !== undefined && /\buse Application\b|\bdef start\(/.test(masked(text))) found.set(path, text);
+    if (text !== undefined && /\buse Application\b|\bdef start\(/.test(maskLiterals(text))) found.set(path, text);
   }
   const seen = new Set(found.keys());
   for (const text of found.values()) {
-    for (const module of withoutAliases(masked(text)).match(/[A-Z]\w*(?:\.[A-Z]\w*)+/g) ?? []) {
+    for (const module of withoutAliases(maskLiterals(text)).match(/[A-Z]\w*(?:\.[A-Z]\w*)+/g) ?? []) {
       const path = `lib/${underscored(module)}.ex`;
       const child = seen.has(path) ? undefined : await read(path);
       seen.add(path);
-      if (child !== undefined && /\bSupervisor\.(?:init|start_link)\b/.test(masked(child))) found.set(path, child);
+      if (child !== undefined && /\bSupervisor\.(?:init|start_link)\b/.test(maskLiterals(child))) found.set(path, child);
     }
   }
   return found;

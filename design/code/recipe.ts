@@ -9,12 +9,12 @@ import type { ProjectFacts } from './types';
  * One file of a recipe: its path (with placeholders), its template, and its purpose in one sentence. A file under `config/` is merged into
  * the project's configuration; `config/test.exs` holds the overrides for tests.
  */
-export type Piece = readonly [path: string, template: string, what: string];
+export type RecipeFile = readonly [path: string, template: string, what: string];
 
 /** The repo and PubSub are set up automatically if any template mentions `MyApp.Repo` or `MyApp.PubSub`. */
 export interface Recipe {
   /** The recipe's files. The first is the one shown to the user. */
-  readonly pieces: readonly Piece[];
+  readonly pieces: readonly RecipeFile[];
   /** Child specs to add to the supervision tree, in this order, after the repo and `Phoenix.PubSub`. */
   readonly children?: readonly string[];
   /** Packages from Hex. */
@@ -32,11 +32,11 @@ export interface Recipe {
   /** Manual steps for the user. */
   readonly notes?: readonly string[];
   /** A hook for a library that the project may already use. Extends the existing setup, and returns the remainder of the recipe. */
-  readonly adapt?: (recipe: Recipe, target: Target) => Recipe;
+  readonly adapt?: (recipe: Recipe, target: InstallTarget) => Recipe;
 }
 
 /** The project that a recipe is written into. */
-export interface Target {
+export interface InstallTarget {
   readonly project: ProjectFacts;
   readonly app: string;
   readonly draft: Draft;
@@ -56,34 +56,37 @@ export interface Recipes {
   readonly other: Recipe | string;
 }
 
-export const main = 'lib/my_app/thing.ex';
+export const mainModulePath = 'lib/my_app/thing.ex';
 
-export function table(template: string): Piece {
+export function tableMigration(template: string): RecipeFile {
   return ['priv/repo/migrations/create_thing.exs', template, 'The table.'];
 }
 
 /** One module, with nothing to set up. */
-export function one(template: string, what: string, ...needs: readonly string[]): Recipe {
-  return { pieces: [[main, template, what]], needs };
+export function moduleRecipe(template: string, what: string, ...needs: readonly string[]): Recipe {
+  return { pieces: [[mainModulePath, template, what]], needs };
 }
 
 /** One module that the supervision tree starts. */
-export function started(template: string, what: string, ...needs: readonly string[]): Recipe {
-  return { ...one(template, what, ...needs), children: ['MyApp.Thing'] };
+export function supervisedRecipe(template: string, what: string, ...needs: readonly string[]): Recipe {
+  return { ...moduleRecipe(template, what, ...needs), children: ['MyApp.Thing'] };
 }
 
-export function inPostgres(template: string, migration: string, what: string, ...more: readonly string[]): Recipe {
-  return { pieces: [[main, template, what], table(migration)], needs: ['ecto_sql', 'postgrex', ...more] };
+export function postgresRecipe(template: string, migration: string, what: string, ...more: readonly string[]): Recipe {
+  return { pieces: [[mainModulePath, template, what], tableMigration(migration)], needs: ['ecto_sql', 'postgrex', ...more] };
 }
 
-export const processes = ['{Registry, keys: :unique, name: MyApp.Thing.Registry}', '{DynamicSupervisor, name: MyApp.Thing.Supervisor}'];
+export const registryAndSupervisor = [
+  '{Registry, keys: :unique, name: MyApp.Thing.Registry}',
+  '{DynamicSupervisor, name: MyApp.Thing.Supervisor}',
+];
 
 /** Reuses another recipe's template as the submodule `MyApp.Thing.<name>`. Table names are unchanged. */
-export function inner(name: string, template: string, what: string): Piece {
+export function asSubmodule(name: string, template: string, what: string): RecipeFile {
   const text = template.replace(/MyApp\.Thing\b/g, `$&.${name}`).replace(/__MODULE__(?=\.[A-Z])/g, 'MyApp.Thing');
   return [`lib/my_app/thing/${name.toLowerCase()}.ex`, text, what];
 }
 
 /** Explains that there is no code for a long-held, renewed lock, where the template holds a key only for one call. */
-export const renewed =
+export const noRenewableLockMessage =
   'There is no code for holding it this long. Write `take`, which stores a holder and an expiry if the key is free, and `renew` and `release`, which check the holder. `held: moment` generates a lock to build on.';

@@ -4,10 +4,10 @@
  */
 import { createMatcher } from '../../core/text/globs';
 import { isListItem, type Snippet } from './snippets';
-import { masked } from './source';
+import { maskLiterals } from './source';
 
 /** First words of snippet prefixes that trigger completion without a hyphen, outside functions. */
-const families: readonly string[] = ['ra', 'libcluster'];
+const bareTriggerWords: readonly string[] = ['ra', 'libcluster'];
 
 export interface Completion {
   /** The text before the cursor that a snippet replaces. */
@@ -23,7 +23,7 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   if (typed === undefined) return undefined;
   const matching = snippets.filter((one) => one.prefix.startsWith(typed) && (!punctuation || isListItem(one)) && belongsIn(one, path));
   if (matching.length === 0) return undefined;
-  const code = masked(before);
+  const code = maskLiterals(before);
   // Comments and strings are masked.
   if (!code.endsWith(typed)) return undefined;
   const scope = scopeAtEndOf(code.slice(0, -typed.length));
@@ -32,7 +32,7 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   if (typed.includes('-')) return { typed, snippets: matching };
 
   const withoutHyphen = matching.filter(({ prefix }) =>
-    prefix.includes('-') ? scope.kind !== 'expression' && families.includes(firstWord(prefix)) : scope.kind === 'file',
+    prefix.includes('-') ? scope.kind !== 'expression' && bareTriggerWords.includes(firstWord(prefix)) : scope.kind === 'file',
   );
   if (withoutHyphen.length === 0) return undefined;
   return { typed, snippets: withoutHyphen.filter(({ prefix }) => firstWord(prefix) === typed) };

@@ -1,16 +1,17 @@
 /** The project's name in a snippet. A snippet cannot read mix.exs, so it takes the name from the path of its file. */
-import { capital } from '../../core/text/words';
+import { capitalize } from '../../core/text/words';
 
 /** Matches a path up to the folder that gives the project's name: the one below `lib` or `test`, or else the Mix project's own. */
-const before = '^.*/(?:(?:lib|test)/(?!(?:mix|support|netsplit)/)|(?=[^/]+/(?:lib/|test/|priv/|config/[^/]+exs$)))(?=[a-z][^/]*/)';
+const pathPrefixPattern =
+  '^.*/(?:(?:lib|test)/(?!(?:mix|support|netsplit)/)|(?=[^/]+/(?:lib/|test/|priv/|config/[^/]+exs$)))(?=[a-z][^/]*/)';
 
 /** Consumes a whole path in successive matches. Group 1: a path without a name folder. 2: a word of the name. 3: a word separator. */
-const parts = `${before}|^(.+)|(?:_web|_umbrella)?/.*|([a-z0-9]+)|(.)`.replace(/\[\^\/\]|\//g, (slash) =>
+const appNamePartsPattern = `${pathPrefixPattern}|^(.+)|(?:_web|_umbrella)?/.*|([a-z0-9]+)|(.)`.replace(/\[\^\/\]|\//g, (slash) =>
   slash === '/' ? String.raw`[\/\\]` : String.raw`[^\/\\]`,
 );
 
 const transform = (sample: string, word: string, separator: string): string =>
-  `\${TM_FILEPATH/${parts}/\${1:+${sample}}\${2:/${word}}${separator && `\${3:+${separator}}`}/gi}`;
+  `\${TM_FILEPATH/${appNamePartsPattern}/\${1:+${sample}}\${2:/${word}}${separator && `\${3:+${separator}}`}/gi}`;
 
 const transforms: Readonly<Record<string, string>> = {
   my_app: transform('my_app', 'downcase', '_'),
@@ -29,12 +30,12 @@ export function withSampleNames(body: string): string {
 }
 
 /** Skips the folders up to `lib` or `test`, or else all folders. Captures a word of the module's name, and a slash after it. */
-const moduleParts = String.raw`^(?:.*?[\/\\])??(?:lib|test[\/\\]support|test)[\/\\]|^.*[\/\\]|([^_.\-\/\\]+)(?:[_\-]|\.exs?$|$)?([\/\\])?`;
+const modulePartsPattern = String.raw`^(?:.*?[\/\\])??(?:lib|test[\/\\]support|test)[\/\\]|^.*[\/\\]|([^_.\-\/\\]+)(?:[_\-]|\.exs?$|$)?([\/\\])?`;
 
 /** A snippet variable: `MyApp.Inventory.Machine`, from the path of the file that the snippet is inserted into. */
-export const moduleFromPath = `\${RELATIVE_FILEPATH/${moduleParts}/\${1:/capitalize}\${2:+.}/g}`;
+export const moduleFromPath = `\${RELATIVE_FILEPATH/${modulePartsPattern}/\${1:/capitalize}\${2:+.}/g}`;
 
 /** The value of `moduleFromPath` for a path. */
 export function moduleInPath(path: string): string {
-  return path.replace(new RegExp(moduleParts, 'g'), (_part, word = '', slash) => capital(word) + (slash ? '.' : ''));
+  return path.replace(new RegExp(modulePartsPattern, 'g'), (_part, word = '', slash) => capitalize(word) + (slash ? '.' : ''));
 }

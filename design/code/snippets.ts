@@ -1,7 +1,7 @@
 /** Reads the shipped snippets, and fills them with the names that a project declares. */
-import { camelCase, namedFor, namesOf } from './names';
+import { camelCase, fillProjectNames, namesOf } from './names';
 import { moduleFromPath, moduleInPath, withSampleNames } from './snippet-names';
-import { closing, masked } from './source';
+import { closingOffset, maskLiterals } from './source';
 import type { ProjectFacts } from './types';
 
 export interface Snippet {
@@ -30,7 +30,7 @@ export function isListItem({ body }: Snippet): boolean {
 }
 
 /** Where a snippet is inserted. */
-export interface Target {
+export interface SnippetTarget {
   /** Without a project, the editor takes the names from the file's path. */
   readonly project?: ProjectFacts | undefined;
   /** Relative to the project. */
@@ -42,8 +42,8 @@ export interface Target {
 }
 
 /** The snippet's text, in the snippet syntax of VS Code. */
-export function bodyFor(snippet: Snippet, { project, path, after = '', sources = [] }: Target): string {
-  const needsComma = isListItem(snippet) && /^\s*[A-Z{:%]/.test(masked(after));
+export function bodyFor(snippet: Snippet, { project, path, after = '', sources = [] }: SnippetTarget): string {
+  const needsComma = isListItem(snippet) && /^\s*[A-Z{:%]/.test(maskLiterals(after));
   const body = snippet.body.join('\n').replace(/\$0$/, (cursor) => (needsComma ? `,${cursor}` : cursor));
   const sample = withSampleNames(body);
   const existing = existingModule(sample, sources);
@@ -54,7 +54,7 @@ export function bodyFor(snippet: Snippet, { project, path, after = '', sources =
   const { module, repo } = namesOf(declared);
   let text = repo.endsWith('.Repo') ? sample : withRepoAlias(sample);
   if (existing) text = text.replace(`:${existing.sample}}`, `:${existing.name}}`);
-  text = namedFor(text, declared, 'thing');
+  text = fillProjectNames(text, declared, 'thing');
   if (path === undefined) return text;
   // Use the declared namespace, because a path loses capitalization such as `MyAPI`.
   const own = moduleInPath(path).replace(new RegExp(`^${camelCase(app)}(?=(?:Web)?(?:\\.|$))`), module);
@@ -84,7 +84,7 @@ function existingModule(body: string, sources: readonly string[]): ExistingModul
   const reference = referenceIn(body);
   if (!reference) return undefined;
   for (const text of sources.filter((source) => reference.evidence.test(source))) {
-    const code = masked(text);
+    const code = maskLiterals(text);
     const found = reference.evidence.exec(code);
     const name = found && moduleAt(code, found.index);
     if (name) return { sample: reference.sample, name, app: found[1] };
@@ -95,7 +95,7 @@ function existingModule(body: string, sources: readonly string[]): ExistingModul
 /** The full name of the module around an offset of masked code. */
 function moduleAt(code: string, offset: number): string {
   const heads = [...code.slice(0, offset).matchAll(/\bdefmodule ([A-Z][\w.]*) do\b/g)];
-  const around = heads.filter(({ index, 0: head }) => (closing(code, index + head.length) ?? code.length) > offset);
+  const around = heads.filter(({ index, 0: head }) => (closingOffset(code, index + head.length) ?? code.length) > offset);
   return around.map(([, name]) => name).join('.');
 }
 

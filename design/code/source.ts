@@ -10,7 +10,7 @@ export const lineLength = 98;
 const closers: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}', '<': '>' };
 
 /** Replaces comments with spaces, and string, character and sigil literals with `x`. Offsets are preserved. */
-export function masked(text: string): string {
+export function maskLiterals(text: string): string {
   let code = '';
   for (let found = nextLiteral(text, 0); found; found = nextLiteral(text, code.length)) {
     const literal = text.slice(found.start, found.end);
@@ -62,7 +62,7 @@ function* separators(code: string, from: number): Generator<{ readonly token: st
 }
 
 /** Returns the offset of the bracket or `end` that closes the construct whose content starts at `from`. */
-export function closing(code: string, from: number): number | undefined {
+export function closingOffset(code: string, from: number): number | undefined {
   for (const { at, closes } of separators(code, from)) if (closes) return at;
   return undefined;
 }
@@ -72,25 +72,25 @@ export function statementFrom(code: string, from: number): Range {
   for (const { token, at, closes } of separators(code, from)) {
     if (!closes && token !== '\n') continue;
     const continues = /(?:^|[,=:+|&>])$/.test(code.slice(from, at).trim()) || /^\s*(?:\|>|\+\+|\|\|)/.test(code.slice(at));
-    if (closes || !continues) return trimmed(code, from, at);
+    if (closes || !continues) return trimmedRange(code, from, at);
   }
-  return trimmed(code, from, code.length);
+  return trimmedRange(code, from, code.length);
 }
 
 /** Splits a range at its top-level commas or `++` operators. */
-export function split(code: string, { start, end }: Range, separator: ',' | '++' = ','): readonly Range[] {
+export function splitTopLevel(code: string, { start, end }: Range, separator: ',' | '++' = ','): readonly Range[] {
   const parts: Range[] = [];
   let from = start;
   for (const { token, at } of separators(code, start)) {
     if (at >= end) break;
     if (token !== separator) continue;
-    parts.push(trimmed(code, from, at));
+    parts.push(trimmedRange(code, from, at));
     from = at + token.length;
   }
-  return [...parts, trimmed(code, from, end)].filter((part) => part.end > part.start);
+  return [...parts, trimmedRange(code, from, end)].filter((part) => part.end > part.start);
 }
 
-function trimmed(code: string, start: number, end: number): Range {
+function trimmedRange(code: string, start: number, end: number): Range {
   const part = code.slice(start, end);
   const first = end - part.trimStart().length;
   return { start: first, end: first + part.trim().length };
@@ -107,8 +107,8 @@ export interface List extends Range {
 
 /** The list or tuple that opens at an offset. */
 export function listAt(code: string, start: number): List | undefined {
-  const close = /[[{]/.test(code.charAt(start)) ? closing(code, start + 1) : undefined;
-  return close === undefined ? undefined : { start, end: close + 1, items: split(code, { start: start + 1, end: close }) };
+  const close = /[[{]/.test(code.charAt(start)) ? closingOffset(code, start + 1) : undefined;
+  return close === undefined ? undefined : { start, end: close + 1, items: splitTopLevel(code, { start: start + 1, end: close }) };
 }
 
 /** Parses the range as a list literal. Returns undefined if it holds anything before or after the list. */
@@ -120,7 +120,7 @@ export function asList(code: string, range: Range): List | undefined {
 /** The value of `key: value` among items. */
 export function keywordIn(code: string, items: readonly Range[], key: string): Range | undefined {
   const item = items.find(({ start }) => code.startsWith(`${key}:`, start));
-  return item && trimmed(code, item.start + key.length + 1, item.end);
+  return item && trimmedRange(code, item.start + key.length + 1, item.end);
 }
 
 /** The text with items added to a list after its first `index` items, laid out as the formatter would. Comments stay with their items. */

@@ -1,14 +1,14 @@
 /** The supervision tree of a project: what it starts, and how children are added to it. */
 import { applyEdits, indentationAt, type Range } from '../../core/text/positions';
-import { asList, type List, masked, slice, split, statementFrom, withItems, withoutAliases } from './source';
+import { asList, type List, maskLiterals, slice, splitTopLevel, statementFrom, withItems, withoutAliases } from './source';
 
 /** Libraries that an application starts once, under whatever name and options. */
-const startedOnce = ['Oban', 'Cluster.Supervisor'];
+const singletonLibraries = ['Oban', 'Cluster.Supervisor'];
 
 /** Identifies a child spec by its `name:` or config key, or else by its module. */
 function identityOf(child: string): string {
   const module = /[A-Z][\w.]*/.exec(child)?.[0] ?? child;
-  return startedOnce.includes(module) ? module : (/(?:\bname:|_env!?\(:\w+,) ([A-Z][\w.]*)/.exec(child)?.[1] ?? module);
+  return singletonLibraries.includes(module) ? module : (/(?:\bname:|_env!?\(:\w+,) ([A-Z][\w.]*)/.exec(child)?.[1] ?? module);
 }
 
 function mentions(code: string, module: string): boolean {
@@ -17,12 +17,12 @@ function mentions(code: string, module: string): boolean {
 
 /** Whether the source of any of these supervisors mentions the child, directly or through an alias. */
 export function isStarted(supervisors: readonly string[], child: string): boolean {
-  return supervisors.some((text) => mentions(withoutAliases(masked(text)), identityOf(child)));
+  return supervisors.some((text) => mentions(withoutAliases(maskLiterals(text)), identityOf(child)));
 }
 
 /** The name of the `Phoenix.PubSub` that a supervisor starts. */
 export function pubsubIn(text: string): string | undefined {
-  return /\bPhoenix\.PubSub\b[^{}]*?\bname:\s*([A-Z][\w.]*|:\w+)/.exec(withoutAliases(masked(text)))?.[1];
+  return /\bPhoenix\.PubSub\b[^{}]*?\bname:\s*([A-Z][\w.]*|:\w+)/.exec(withoutAliases(maskLiterals(text)))?.[1];
 }
 
 /**
@@ -30,13 +30,13 @@ export function pubsubIn(text: string): string | undefined {
  * children is not found.
  */
 export function withChildren(text: string, children: readonly string[], after: readonly string[]): string | undefined {
-  const code = masked(text);
+  const code = maskLiterals(text);
   const start = /(\s*\|>\s*)?\bSupervisor\.start_link\(\s*/.exec(code);
   const [argument] = !start
     ? []
     : start[1]
       ? pipedInto(code, start.index)
-      : split(code, statementFrom(code, start.index + start[0].length));
+      : splitTopLevel(code, statementFrom(code, start.index + start[0].length));
   if (start && !argument) return undefined;
   const variable = argument ? /^[a-z]\w*$/.exec(slice(code, argument))?.[0] : 'children';
   const assignments = [...code.slice(0, start?.index).matchAll(new RegExp(`^[ \\t]*${variable}[ \\t]*=(?![=~>])`, 'gm'))];
@@ -47,7 +47,7 @@ export function withChildren(text: string, children: readonly string[], after: r
   const expanded = (range: Range) => withoutAliases(slice(code, range), code);
   const isNeeded = (range: Range) => after.some((child) => mentions(expanded(range), identityOf(child)));
   const isServer = (range: Range) => /Endpoint\b|\bBandit\b|\bPlug\.Cowboy\b/.test(expanded(range));
-  const lists = split(code, value, '++').flatMap((operand) => listLeading(code, operand) ?? []);
+  const lists = splitTopLevel(code, value, '++').flatMap((operand) => leadingListOf(code, operand) ?? []);
   const list = lists.filter(isNeeded).at(-1) ?? lists.find(isServer) ?? lists.at(-1);
   // A prerequisite child may be added by a function. Then only the end of the whole list is certain to come after it.
   const isElsewhere = (child: string) => isStarted([text], child) && !lists.some((one) => mentions(expanded(one), identityOf(child)));
@@ -78,7 +78,7 @@ function pipedInto(code: string, end: number): readonly Range[] {
 }
 
 /** Returns the operand as a list literal, even if it is piped into a filter such as `Enum.reject(&is_nil/1)`. */
-function listLeading(code: string, operand: Range): List | undefined {
+function leadingListOf(code: string, operand: Range): List | undefined {
   const pipe = /\]\s*\|>\s*(?:Enum\.(?:reject|filter)|List\.flatten)\b/.exec(slice(code, operand));
   return asList(code, operand) ?? (pipe ? asList(code, { start: operand.start, end: operand.start + pipe.index + 1 }) : undefined);
 }

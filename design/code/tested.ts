@@ -1,7 +1,7 @@
 /** Records how thoroughly each recipe was tested, for display in the design page, the terminal and the saved evaluation. */
 import type { OptionId } from '../decide/ids';
 
-export interface Tested {
+export interface TestCoverage {
   /**
    * - `nodes`: CI runs the recipe on real Erlang nodes.
    * - `library`: it was run against its real library or server.
@@ -40,58 +40,62 @@ export const versions = {
   Partisan: '5.0.3',
 } as const;
 
-const onNodes: Tested = { level: 'nodes', text: 'Netsplit’s CI runs it on a cluster of real Erlang nodes.' };
-const onOneNode: Tested = { level: 'nodes', text: 'Netsplit’s CI runs it on one Erlang node.' };
-const onRa: Tested = { level: 'nodes', text: 'Netsplit’s CI runs it with an older `:ra` (2.2) on real nodes, across a partition.' };
-const onRaWithoutCut: Tested = {
+const onNodes: TestCoverage = { level: 'nodes', text: 'Netsplit’s CI runs it on a cluster of real Erlang nodes.' };
+const onOneNode: TestCoverage = { level: 'nodes', text: 'Netsplit’s CI runs it on one Erlang node.' };
+const onRa: TestCoverage = { level: 'nodes', text: 'Netsplit’s CI runs it with an older `:ra` (2.2) on real nodes, across a partition.' };
+const onRaWithoutCut: TestCoverage = {
   level: 'nodes',
   text: 'Netsplit’s CI runs it with an older `:ra` (2.2) on real nodes, without a partition.',
 };
-const onPostgres: Tested = { level: 'postgres', text: 'Netsplit’s CI runs its SQL on PostgreSQL.' };
-const onRaAlone: Tested = { level: 'nodes', text: 'Netsplit’s CI runs it with an older `:ra` (2.2), only on one node.' };
-const cachedSql: Tested = { level: 'postgres', text: 'Netsplit’s CI runs its SQL on PostgreSQL, with a stand-in for Cachex.' };
-const onRedis: Tested = { level: 'library', text: 'Netsplit’s CI runs its commands on Redis.' };
-const withStandIn: Tested = { level: 'compiled', text: 'Netsplit’s CI runs it with stand-ins for its libraries.' };
-const compiled: Tested = { level: 'compiled', text: 'Netsplit’s CI only compiles it.' };
-const settingsOnly: Tested = { level: 'compiled', text: 'Netsplit’s CI only reads its settings.' };
-const withStubs: Tested = { level: 'compiled', text: 'Only compiled, against stubs of its libraries.' };
+const onPostgres: TestCoverage = { level: 'postgres', text: 'Netsplit’s CI runs its SQL on PostgreSQL.' };
+const onSingleRaNode: TestCoverage = { level: 'nodes', text: 'Netsplit’s CI runs it with an older `:ra` (2.2), only on one node.' };
+const cachedSql: TestCoverage = { level: 'postgres', text: 'Netsplit’s CI runs its SQL on PostgreSQL, with a stand-in for Cachex.' };
+const onRedis: TestCoverage = { level: 'library', text: 'Netsplit’s CI runs its commands on Redis.' };
+const withStandIn: TestCoverage = { level: 'compiled', text: 'Netsplit’s CI runs it with stand-ins for its libraries.' };
+const compiledOnly: TestCoverage = { level: 'compiled', text: 'Netsplit’s CI only compiles it.' };
+const settingsOnly: TestCoverage = { level: 'compiled', text: 'Netsplit’s CI only reads its settings.' };
+const withStubs: TestCoverage = { level: 'compiled', text: 'Only compiled, against stubs of its libraries.' };
 
 /**
  * Records a one-off test outside CI: the recipe was generated into a new Phoenix application, which was compiled, migrated, rolled back and
  * tested, and its functions were called.
  */
-function inPhoenix(ci: Tested, library: keyof typeof versions, where = 'on one node'): Tested {
-  return ranOnce(ci, `in a Phoenix app with ${library} ${versions[library]}, ${where}`);
+function testedInPhoenix(ci: TestCoverage, library: keyof typeof versions, where = 'on one node'): TestCoverage {
+  return withOneOffTest(ci, `in a Phoenix app with ${library} ${versions[library]}, ${where}`);
 }
 
 /** Records a one-off test with the real library, outside CI and without a Phoenix application. */
-function withLibrary(ci: Tested, library: keyof typeof versions, where = 'on one node'): Tested {
-  return ranOnce(ci, `with ${library} ${versions[library]}, ${where}`);
+function testedWithLibrary(ci: TestCoverage, library: keyof typeof versions, where = 'on one node'): TestCoverage {
+  return withOneOffTest(ci, `with ${library} ${versions[library]}, ${where}`);
 }
 
-function ranOnce(ci: Tested, how: string): Tested {
+function withOneOffTest(ci: TestCoverage, how: string): TestCoverage {
   return { level: ci.level === 'compiled' ? 'library' : ci.level, text: `Tested once ${how}. ${ci.text}` };
 }
 
-const horde = withLibrary(compiled, 'Horde', 'on three nodes');
-const syn = withLibrary(compiled, 'syn', 'across a partition');
-const partisan = withLibrary({ level: 'compiled', text: 'Netsplit’s CI runs only its broadcast handler.' }, 'Partisan', 'on 12 nodes');
-const sql = inPhoenix(onPostgres, 'Ecto');
-const cachex = inPhoenix(withStandIn, 'Cachex');
-const sharedCachex = inPhoenix(withStandIn, 'Cachex', 'on three nodes');
-const crdt = inPhoenix(compiled, 'delta_crdt', 'across a partition');
-const etcd = inPhoenix(compiled, 'eetcd');
-const oban = inPhoenix(compiled, 'Oban');
-const redis = inPhoenix(onRedis, 'Redix');
-const flags = inPhoenix(settingsOnly, 'FunWithFlags');
+const horde = testedWithLibrary(compiledOnly, 'Horde', 'on three nodes');
+const syn = testedWithLibrary(compiledOnly, 'syn', 'across a partition');
+const partisan = testedWithLibrary(
+  { level: 'compiled', text: 'Netsplit’s CI runs only its broadcast handler.' },
+  'Partisan',
+  'on 12 nodes',
+);
+const sql = testedInPhoenix(onPostgres, 'Ecto');
+const cachex = testedInPhoenix(withStandIn, 'Cachex');
+const sharedCachex = testedInPhoenix(withStandIn, 'Cachex', 'on three nodes');
+const crdt = testedInPhoenix(compiledOnly, 'delta_crdt', 'across a partition');
+const etcd = testedInPhoenix(compiledOnly, 'eetcd');
+const oban = testedInPhoenix(compiledOnly, 'Oban');
+const redis = testedInPhoenix(onRedis, 'Redix');
+const flags = testedInPhoenix(settingsOnly, 'FunWithFlags');
 
 /** Keyed by option, then by recipe name as in `recipes.ts`. Change an entry only after running the test that it describes. */
-export const tested: Readonly<Partial<Record<OptionId, Readonly<Record<string, Tested>>>>> = {
+export const recipeCoverage: Readonly<Partial<Record<OptionId, Readonly<Record<string, TestCoverage>>>>> = {
   batches: { presence: sql, counter: sql, 'rate-limit': sql, measurements: sql, other: sql },
   claim: { queue: onPostgres, concurrency: sql, inventory: sql, other: sql },
-  'counters-per-node': { 'rate-limit': onNodes, other: inPhoenix(withStandIn, 'Phoenix.PubSub', 'across a partition') },
+  'counters-per-node': { 'rate-limit': onNodes, other: testedInPhoenix(withStandIn, 'Phoenix.PubSub', 'across a partition') },
   'delta-crdt': {
-    counter: withLibrary(compiled, 'delta_crdt', 'across a partition'),
+    counter: testedWithLibrary(compiledOnly, 'delta_crdt', 'across a partition'),
     revocation: withStandIn,
     leaderboard: withStandIn,
     idempotency: withStandIn,
@@ -106,10 +110,10 @@ export const tested: Readonly<Partial<Record<OptionId, Readonly<Record<string, T
   global: { entity: onNodes, lock: onNodes, other: onNodes },
   gossip: { other: onNodes },
   'hash-ring': { cache: onNodes, lock: onNodes, 'rate-limit': onNodes, always: onNodes, other: onNodes },
-  horde: { job: horde, leader: horde, other: inPhoenix(withStandIn, 'Horde', 'across a partition') },
-  ids: { 'no-database': onOneNode, snowflake: onOneNode, other: inPhoenix(compiled, 'Ecto') },
+  horde: { job: horde, leader: horde, other: testedInPhoenix(withStandIn, 'Horde', 'across a partition') },
+  ids: { 'no-database': onOneNode, snowflake: onOneNode, other: testedInPhoenix(compiledOnly, 'Ecto') },
   'key-value': { files: withStubs, lock: withStubs, leader: withStubs, other: withStubs },
-  khepri: { other: inPhoenix(compiled, 'Khepri', 'across a partition') },
+  khepri: { other: testedInPhoenix(compiledOnly, 'Khepri', 'across a partition') },
   libcluster: {
     other: {
       level: 'compiled',
@@ -123,7 +127,7 @@ export const tested: Readonly<Partial<Record<OptionId, Readonly<Record<string, T
   oban: { leader: oban, events: oban, other: oban },
   'one-instance': { other: onOneNode },
   partisan: { open: partisan, other: partisan },
-  polling: { other: inPhoenix(withStandIn, 'Req') },
+  polling: { other: testedInPhoenix(withStandIn, 'Req') },
   postgres: {
     counter: sql,
     'last-seen': sql,
@@ -143,19 +147,23 @@ export const tested: Readonly<Partial<Record<OptionId, Readonly<Record<string, T
     other: sql,
   },
   'postgres-lock': { long: sql, lock: sql, job: sql, other: sql },
-  presence: { place: withLibrary(compiled, 'Phoenix'), other: inPhoenix(compiled, 'Phoenix') },
-  pubsub: { events: inPhoenix(withStandIn, 'Phoenix.PubSub'), cache: sharedCachex, other: inPhoenix(compiled, 'Phoenix.PubSub') },
+  presence: { place: testedWithLibrary(compiledOnly, 'Phoenix'), other: testedInPhoenix(compiledOnly, 'Phoenix') },
+  pubsub: {
+    events: testedInPhoenix(withStandIn, 'Phoenix.PubSub'),
+    cache: sharedCachex,
+    other: testedInPhoenix(compiledOnly, 'Phoenix.PubSub'),
+  },
   'pubsub-cache': { revocation: cachedSql, scores: cachedSql, cache: sharedCachex, stale: sharedCachex, 'no-cluster': cachex, other: sql },
   ra: {
     inventory: onRa,
-    revocation: onRaAlone,
-    lock: onRaAlone,
+    revocation: onSingleRaNode,
+    lock: onSingleRaNode,
     leader: onRaWithoutCut,
     job: onRaWithoutCut,
     other: onRaWithoutCut,
   },
   'raft-groups': { other: onRa },
-  'read-replicas': { other: inPhoenix(compiled, 'Ecto', 'without a real replica') },
+  'read-replicas': { other: testedInPhoenix(compiledOnly, 'Ecto', 'without a real replica') },
   redis: {
     cart: redis,
     counter: redis,
@@ -174,13 +182,18 @@ export const tested: Readonly<Partial<Record<OptionId, Readonly<Record<string, T
     other: redis,
   },
   relay: {
-    other: inPhoenix({ level: 'nodes', text: 'Netsplit’s CI runs it on real nodes, with a stand-in for PubSub.' }, 'Phoenix.PubSub'),
+    other: testedInPhoenix({ level: 'nodes', text: 'Netsplit’s CI runs it on real nodes, with a stand-in for PubSub.' }, 'Phoenix.PubSub'),
   },
   'ring-copies': { other: onNodes },
   shards: { other: sql },
   'share-per-node': { concurrency: onOneNode, other: onOneNode },
   'stored-messages': { 'no-cluster': sql, other: sql },
-  syn: { presence: syn, metadata: syn, pinned: inPhoenix(compiled, 'syn'), other: inPhoenix(compiled, 'syn', 'across a partition') },
+  syn: {
+    presence: syn,
+    metadata: syn,
+    pinned: testedInPhoenix(compiledOnly, 'syn'),
+    other: testedInPhoenix(compiledOnly, 'syn', 'across a partition'),
+  },
   yjs: {
     other: { level: 'postgres', text: 'Netsplit’s CI runs its SQL on PostgreSQL, with a stand-in for y_ex; it was not run with y_ex.' },
   },

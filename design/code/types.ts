@@ -1,7 +1,7 @@
 /** Input and output types of code generation. */
 
 import type { Database } from '../decide/project';
-import type { Tested } from './tested';
+import type { TestCoverage } from './tested';
 
 export interface Code {
   /** The name of the main generated module, such as `Shop.SeatReservations`. Set even if there are no files. */
@@ -25,7 +25,7 @@ export interface Code {
   /** Why the files must not be written: the project defines one of their modules or tables elsewhere. Repeated in `notes`. */
   readonly refused?: string;
   /** Whether the recipe was run or only compiled; absent where there is no code. */
-  readonly tested?: Tested;
+  readonly tested?: TestCoverage;
 }
 
 export interface CodeFile {
@@ -40,11 +40,11 @@ export interface CodeFile {
 }
 
 /** The file that defines something, and a checksum of its text. */
-export type Origin = readonly [path: string, checksum: number];
+export type DefinitionSite = readonly [path: string, checksum: number];
 
-export interface Defined {
-  readonly modules: Readonly<Record<string, Origin>>;
-  readonly tables: Readonly<Record<string, Origin>>;
+export interface DefinedNames {
+  readonly modules: Readonly<Record<string, DefinitionSite>>;
+  readonly tables: Readonly<Record<string, DefinitionSite>>;
 }
 
 /** Facts about the project that code generation adapts to. Any may be missing or empty. Serializable as JSON, except for `files`. */
@@ -74,7 +74,7 @@ export interface ProjectFacts {
   /** Paths of the application module and, after it, of the supervisors that it starts. */
   readonly supervisors?: readonly string[];
   /** The modules and tables that the project already defines. */
-  readonly defined?: Defined;
+  readonly defined?: DefinedNames;
   /** When the project was read, in milliseconds since 1970: new migrations are dated by it. */
   readonly now?: number;
   /** Files that exist and that the code may want to extend, by path: `config/*.exs`, `lib/my_app/application.ex`. */
@@ -82,7 +82,7 @@ export interface ProjectFacts {
 }
 
 /** File access to a project, with paths relative to its root. */
-export interface Reading {
+export interface MixProjectReader {
   /** The text of a file; undefined where there is none. */
   read(path: string): Promise<string | undefined>;
   /** A cheaper `read`, if the host has one, for the many files that are only searched. */

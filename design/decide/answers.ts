@@ -5,7 +5,7 @@ import { isMapping, type NumberSource, readSituation, type SituationError } from
 import { isBlank, numberIn } from './spelling';
 import type { Situation } from './types';
 
-export interface ReadAnswers {
+export interface ParsedAnswers {
   /** A single situation for format 2; one per data class for format 1. */
   readonly situations: readonly Situation[];
   /** Set for format 1. */
@@ -14,7 +14,7 @@ export interface ReadAnswers {
 }
 
 /** If `version` is missing, infers the format from the keys. */
-export function readAnswers(input: unknown, sourceOf?: NumberSource): ReadAnswers {
+export function readAnswers(input: unknown, sourceOf?: NumberSource): ParsedAnswers {
   const mapping = isMapping(input) ? input : {};
   const [key = '', version] = entryOf(mapping, 'version') ?? [];
   const looksOld = !entryOf(mapping, 'kind') && (entryOf(mapping, 'cluster') ?? entryOf(mapping, 'classes')) !== undefined;

@@ -4,7 +4,7 @@ import type { KindId } from './ids';
 import type { Answers } from './questions';
 
 /** The use case for which an option is assessed. */
-export interface Use {
+export interface UseCase {
   readonly kind: KindId;
   /** A noun phrase for the data or work being designed, such as `the stock`. May be singular or plural. */
   readonly it: string;
@@ -13,7 +13,7 @@ export interface Use {
 }
 
 /** A use case, plus the module names of the generated code. */
-export interface NamedUse extends Use {
+export interface NamedUseCase extends UseCase {
   /** The generated module, such as `Shop.SeatReservations`. */
   readonly module: string;
   /** The Ecto repo, such as `Shop.Repo`. */

@@ -1,30 +1,30 @@
 /** The design engine: recommends an option for one use case, and picks the next question to ask. */
 
-import { capital } from '../../core/text/words';
-import type { Use } from './assessment';
+import { capitalize } from '../../core/text/words';
+import type { UseCase } from './assessment';
 import { capAnswerOf, hasCapChoice } from './cap-choice';
 import type { KindId, OptionId } from './ids';
 import { partitionOf } from './in-cluster';
 import { kinds } from './kinds/index';
 import type { Kind } from './option';
 import { options } from './options/index';
-import { type Answers, amountOf, answersOf, clauseOf, grouped, type QuestionId, questionOf, questions } from './questions';
-import { fitsWell, optionFor, type Ranked, rank } from './rank';
+import { type Answers, amountOf, answersOf, clauseOf, type QuestionId, questionOf, questions, thousandsFormat } from './questions';
+import { minFitScore, optionFor, type RankedOption, rank } from './rank';
 import { relaxations } from './relax';
-import type { CapChoice, Considered, Decision, Question, Recommendation, Situation } from './types';
+import type { CapChoice, ConsideredOption, Decision, Question, Recommendation, Situation } from './types';
 
 export { optionFor };
 
 /** Limits the questions asked after the kind (the user may still answer more), and the assumptions that a document lists. */
-export const mostAsked = 5;
+export const maxQuestionsAsked = 5;
 
 /** Returns the next question for an interactive session, or undefined if there is none or the limit is reached. */
-export function askedNext({ situation, next }: Decision, given: Situation): Question | undefined {
-  return Object.keys(given).filter((id) => id in questions && situation[id] !== undefined).length < mostAsked ? next : undefined;
+export function nextQuestionToAsk({ situation, next }: Decision, given: Situation): Question | undefined {
+  return Object.keys(given).filter((id) => id in questions && situation[id] !== undefined).length < maxQuestionsAsked ? next : undefined;
 }
 
 /** A question is asked only if it would change the result for at least this estimated share of users. */
-const worthAsking = 0.05;
+const minAffectedShare = 0.05;
 
 /**
  * Ranks the options for a situation. `project` holds answers inferred from the project's files: they affect the ranking, but do not count
@@ -32,57 +32,59 @@ const worthAsking = 0.05;
  */
 export function decide(situation: Situation, project: Situation = {}): Decision {
   const known = { ...project, ...situation };
-  const use = useOf(known);
+  const use = useCaseOf(known);
   if (!use) return { situation: known, others: [], assumed: [], next: kindQuestion };
   const kind: Kind = kinds[use.kind];
   const answers = answersOf(known);
   const assumed = use.answers;
   const [first, ...others] = rank(kind, assumed);
-  const chosen = (fits(first) ? others : [first, ...others]).find(({ option }) => option === known.option);
+  const chosen = (isGoodFit(first) ? others : [first, ...others]).find(({ option }) => option === known.option);
 
   // If in-memory replicas win or could win, the durability questions are candidates for every kind.
   const isInMemory = optionFor(kind, first.option, assumed).keeps === 'copies';
   const open = new Set([
-    ...Object.keys({ ...kind.normal, ...granted }),
+    ...Object.keys({ ...kind.normal, ...commonDefaults }),
     ...(isInMemory ? ['survives'] : []),
     ...('rolling' in assumed ? ['rolling'] : []),
   ]);
   // Find the unanswered questions that could change the recommendation. They are ordered by expected regret: the share of users who would
   // get another result, times the score that they would gain.
-  const telling = ([...open] as QuestionId[]).flatMap((id) => {
+  const decisiveQuestions = ([...open] as QuestionId[]).flatMap((id) => {
     if (answers[id] !== undefined) return [];
     const changes = questions[id].usual.flatMap(([value, share]) => {
-      const changed = assume(kind, { ...answers, ...answersOf({ [id]: value }) });
+      const changed = withAssumedAnswers(kind, { ...answers, ...answersOf({ [id]: value }) });
       const ranked = rank(kind, changed);
       const [other] = ranked;
-      if (!fits(other) && !fits(first)) return [];
-      if (other.option === first.option && fits(other) === fits(first)) {
+      if (!isGoodFit(other) && !isGoodFit(first)) return [];
+      if (other.option === first.option && isGoodFit(other) === isGoodFit(first)) {
         const [before, after] = [assumed, changed].map((one) => optionFor(kind, first.option, one));
         const needs = before?.recipe !== after?.recipe ? 'code' : id === kind.asks && before?.steps !== after?.steps && 'steps';
         return needs ? [{ value, share, result: `the same design needs other ${needs}`, regret: share }] : [];
       }
       const left = ranked.find(({ option }) => option === first.option)?.score ?? 0;
-      const result = fits(other) ? `choose “${other.name}”` : 'nothing fits well';
+      const result = isGoodFit(other) ? `choose “${other.name}”` : 'nothing fits well';
       return [{ value, share, result, regret: share * Math.max(1, other.score - left) }];
     });
     const share = changes.reduce((sum, change) => sum + change.share, 0);
     const regret = changes.reduce((sum, change) => sum + change.regret, 0);
     const [likeliest] = changes;
-    return likeliest && share >= worthAsking ? [{ id, likeliest, regret }] : [];
+    return likeliest && share >= minAffectedShare ? [{ id, likeliest, regret }] : [];
   });
-  telling.sort((one, other) => Number(other.id === kind.asksFirst) - Number(one.id === kind.asksFirst) || other.regret - one.regret);
-  const next = telling.find(({ id }) => known[id] === undefined);
+  decisiveQuestions.sort(
+    (one, other) => Number(other.id === kind.asksFirst) - Number(one.id === kind.asksFirst) || other.regret - one.regret,
+  );
+  const next = decisiveQuestions.find(({ id }) => known[id] === undefined);
   return {
     situation: known,
-    recommended: withGrowth(recommendedFor(use, first), use, answers),
-    ...(!fits(first) && {
-      nothingFits: { relax: relaxations(assumed, (changed) => rank(kind, assume(kind, { ...answers, ...changed }))[0]) },
+    recommended: withTableGrowthWarning(recommendedFor(use, first), use, answers),
+    ...(!isGoodFit(first) && {
+      nothingFits: { relax: relaxations(assumed, (changed) => rank(kind, withAssumedAnswers(kind, { ...answers, ...changed }))[0]) },
     }),
-    ...(chosen && { chosen: withGrowth(recommendation(chosen, use), use, answers) }),
-    others: others.map((other) => considered(other, use)),
-    assumed: telling.map(({ id, likeliest }) => ({
+    ...(chosen && { chosen: withTableGrowthWarning(recommendation(chosen, use), use, answers) }),
+    others: others.map((other) => toConsideredOption(other, use)),
+    assumed: decisiveQuestions.map(({ id, likeliest }) => ({
       question: id,
-      text: `${capital(clauseOf(id, assumed[id]))}.`,
+      text: `${capitalize(clauseOf(id, assumed[id]))}.`,
       otherwise: `If ${clauseOf(id, likeliest.value)}, ${likeliest.result}.`,
     })),
     ...(next && { next: questionOf(next.id) }),
@@ -91,40 +93,40 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
 }
 
 function capChoiceOf(kind: Kind, answers: Answers, selected: OptionId): CapChoice {
-  const answer = answers.partition ?? capAnswerOf(optionFor(kind, selected, assume(kind, answers)));
+  const answer = answers.partition ?? capAnswerOf(optionFor(kind, selected, withAssumedAnswers(kind, answers)));
   const partition = answer === 'refuse' ? 'continue' : 'refuse';
-  const [best] = rank(kind, assume(kind, { ...answers, partition }));
-  const result = fits(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : 'nothing fits well';
+  const [best] = rank(kind, withAssumedAnswers(kind, { ...answers, partition }));
+  const result = isGoodFit(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : 'nothing fits well';
   return { answer, given: answers.partition !== undefined, otherwise: `With \`partition: ${partition}\`, ${result}.` };
 }
 
 /** The best option, without the search for the next question, which costs thirty times as much. */
-export function recommendedFor(use: Use, first = rank(kinds[use.kind], use.answers)[0]): Recommendation {
-  return { ...recommendation(first, use), ...(!fits(first) && { sentence: 'Nothing fits well here.', why: first.why }) };
+export function recommendedFor(use: UseCase, first = rank(kinds[use.kind], use.answers)[0]): Recommendation {
+  return { ...recommendation(first, use), ...(!isGoodFit(first) && { sentence: 'Nothing fits well here.', why: first.why }) };
 }
 
 /**
  * Prepends a warning if the table would reach a billion rows. Applies only to kinds with a default retention (`days`), which are those that
  * add a row per change.
  */
-function withGrowth(one: Recommendation, { kind, answers }: Use, given: Answers): Recommendation {
+function withTableGrowthWarning(one: Recommendation, { kind, answers }: UseCase, given: Answers): Recommendation {
   const { writesPerSecond = 0, days = 0 } = answers;
   const billions = (writesPerSecond * 86_400 * days) / 1e9;
   if (billions < 1 || kinds[kind].normal.days === undefined || (given.writesPerSecond ?? given.days) === undefined) return one;
   if (!optionFor(kinds[kind], one.option as OptionId, answers).on?.includes('postgres')) return one;
   const amount = (id: 'writesPerSecond' | 'days') => `${amountOf(id, answers[id] ?? 0)}${given[id] === undefined ? ' (assumed)' : ''}`;
-  const rows = `${grouped.format(Number(billions.toPrecision(2)))} billion rows`;
+  const rows = `${thousandsFormat.format(Number(billions.toPrecision(2)))} billion rows`;
   const warning = `${amount('writesPerSecond')} and ${amount('days')} give up to ${rows}: keep fewer, or partition the table. A unique index must then include the partition key.`;
   return { ...one, watch: [warning, ...one.watch].slice(0, 5) };
 }
 
-const granted: Answers = { network: 'private', disks: true };
+const commonDefaults: Answers = { network: 'private', disks: true };
 
 /** Fills in unanswered questions with the common defaults, the kind's defaults and the implied answers. */
-export function assume(kind: Kind, given: Answers): Answers {
+export function withAssumedAnswers(kind: Kind, given: Answers): Answers {
   const { normal, implied } = kind;
   const answers = given.partition && !hasCapChoice(kind) ? answersOf({ ...given, partition: undefined }) : given;
-  const assumed = { ...granted, ...normal, ...implied?.({ ...normal, ...answers }), ...answers };
+  const assumed = { ...commonDefaults, ...normal, ...implied?.({ ...normal, ...answers }), ...answers };
   // Continuing on both sides of a partition implies accepting duplicates, unless `twice` was answered explicitly.
   if (answers.partition === 'continue' && assumed.twice === 'damage') assumed.twice = answers.twice ?? 'merges';
   // In-memory replicas survive only a rolling deploy, so do not assume one.
@@ -146,21 +148,21 @@ function isKind(value: unknown): value is KindId {
 }
 
 /** Returns the option used for code, evaluation and simulation: the user's pick, or else the recommendation. */
-export function selectedIn({ chosen, recommended }: Decision): Recommendation | undefined {
+export function selectedOptionOf({ chosen, recommended }: Decision): Recommendation | undefined {
   return chosen ?? recommended;
 }
 
 /** Returns the situation's use case with defaults filled in, or undefined if its kind is not known yet. */
-export function useOf(situation: Situation): Use | undefined {
+export function useCaseOf(situation: Situation): UseCase | undefined {
   const { kind, name } = situation;
-  return isKind(kind) ? { kind, it: name ?? kinds[kind].it, answers: assume(kinds[kind], answersOf(situation)) } : undefined;
+  return isKind(kind) ? { kind, it: name ?? kinds[kind].it, answers: withAssumedAnswers(kinds[kind], answersOf(situation)) } : undefined;
 }
 
-function considered({ reason: _, drawbacks: __, ...scored }: Ranked, use: Use): Considered {
+function toConsideredOption({ reason: _, drawbacks: __, ...scored }: RankedOption, use: UseCase): ConsideredOption {
   return { ...scored, guarantee: optionFor(kinds[use.kind], scored.option, use.answers).guarantee(use) };
 }
 
-function recommendation(ranked: Ranked, use: Use): Recommendation {
+function recommendation(ranked: RankedOption, use: UseCase): Recommendation {
   const option = optionFor(kinds[use.kind], ranked.option, use.answers);
   const { sentence, steps, watch, references } = option;
   const partition = partitionOf(option, option.guarantee(use), use.answers);
@@ -169,7 +171,7 @@ function recommendation(ranked: Ranked, use: Use): Recommendation {
   const isOtherSql = option.on?.includes('postgres') && use.answers.runs?.includes('mysql');
   const dialect = isOtherSql ? ' You run MySQL or SQL Server: translate the PostgreSQL statements and settings named here.' : '';
   return {
-    ...considered(ranked, use),
+    ...toConsideredOption(ranked, use),
     why,
     sentence: sentence(use.it, use.answers) + dialect,
     partition,
@@ -179,14 +181,14 @@ function recommendation(ranked: Ranked, use: Use): Recommendation {
   };
 }
 
-export function fits({ score }: Pick<Considered, 'score'>): boolean {
-  return score >= fitsWell;
+export function isGoodFit({ score }: Pick<ConsideredOption, 'score'>): boolean {
+  return score >= minFitScore;
 }
 
 /** The option to compare the selected one with: the recommended one after a pick, or else the runner-up. Never one that does not fit. */
-export function rivalIn({ chosen, recommended, others }: Decision): Considered | undefined {
+export function rivalIn({ chosen, recommended, others }: Decision): ConsideredOption | undefined {
   const rival = chosen ? recommended : others[0];
-  return rival && fits(rival) ? rival : undefined;
+  return rival && isGoodFit(rival) ? rival : undefined;
 }
 
 /** Whether there is no design to show: nothing fits, and no option was picked in spite of that. */
@@ -198,19 +200,19 @@ export function isUndecided({ nothingFits, chosen }: Decision): boolean {
  * Returns the answered questions that are irrelevant: the kind never asks them, and no typical value changes any option's score, reason or
  * steps.
  */
-export function withoutEffect(situation: Situation): readonly QuestionId[] {
-  const use = useOf(situation);
+export function irrelevantAnswers(situation: Situation): readonly QuestionId[] {
+  const use = useCaseOf(situation);
   if (!use) return [];
   const kind: Kind = kinds[use.kind];
   const outcome = (changed: Situation) => {
-    const answers = assume(kind, answersOf({ ...situation, ...changed }));
+    const answers = withAssumedAnswers(kind, answersOf({ ...situation, ...changed }));
     return JSON.stringify(
       rank(kind, answers).map((one) => [one, recommendation(one, { ...use, answers }), optionFor(kind, one.option, answers)]),
     );
   };
   const given = outcome({});
   // `nodes` and `count` always matter, because they set sizes in the generated code.
-  const used = ['nodes', 'count', ...Object.keys({ ...kind.normal, ...granted })];
+  const used = ['nodes', 'count', ...Object.keys({ ...kind.normal, ...commonDefaults })];
   return (Object.keys(answersOf(situation)) as QuestionId[]).filter(
     (id) => !used.includes(id) && questions[id].usual.every(([value]) => outcome({ [id]: value }) === given),
   );

@@ -3,8 +3,8 @@ import { fullMeshEnd, fullMeshLimit } from '../../core/libraries/erlang';
 import { quorumDefect } from '../../core/libraries/horde';
 import { majority, recommendedVoters } from '../../core/libraries/quorum';
 import type { Facts } from '../shared/prose';
-import type { NamedUse } from './assessment';
-import { absentFor, type Option } from './option';
+import type { NamedUseCase } from './assessment';
+import { missingInfrastructureFor, type Option } from './option';
 import type { Answers } from './questions';
 
 /** Only a process that the next call can replace may stop when it is idle. The plan and the generated code both follow this. */
@@ -15,7 +15,7 @@ export function stopsWhenIdle(kind: string | undefined, lives: Answers['lives'] 
 /** The use case may be partial: an option's `sentence` passes no kind, and only its assessment passes `module` and `repo`. */
 export function factsOf(
   option: Pick<Option, 'on' | 'mostVoters'>,
-  { kind, it = '', module = '', repo = '', answers = {} }: Partial<NamedUse>,
+  { kind, it = '', module = '', repo = '', answers = {} }: Partial<NamedUseCase>,
 ): Facts {
   const { nodes = 3, network, lives } = answers;
   const voters = option.mostVoters === undefined ? recommendedVoters(nodes) : Math.min(option.mostVoters, nodes);
@@ -38,7 +38,7 @@ export function factsOf(
     noCluster: network === 'none',
     openNetwork: network === 'open',
     runsPostgres: answers.runs?.includes('postgres') === true,
-    noDatabase: absentFor(option, answers).includes('no-database'),
+    noDatabase: missingInfrastructureFor(option, answers).includes('no-database'),
     offline: answers.offline === true,
     sequence: answers.numbering === 'increasing' || answers.numbering === '64-bit',
     snowflake: answers.numbering === '64-bit',

@@ -9,7 +9,7 @@ export type KindChoice = NonNullable<Question['choices']>[number];
 export const kindChoices: readonly KindChoice[] = kindQuestion.choices ?? [];
 
 /** The fallback for a search without matches: the kind whose questions apply to any state. */
-export const generalQuestions: KindChoice = {
+export const fallbackKind: KindChoice = {
   id: 'state',
   text: 'Answer the general questions',
   detail: 'Nothing matches. These apply to any shared state: what you run, and what a conflict costs.',
@@ -18,14 +18,14 @@ export const generalQuestions: KindChoice = {
 /** Returns the kinds that match the query, or the fallback kind if none does. */
 export function offeredKinds(query: string): readonly KindChoice[] {
   const found = searchKinds(query);
-  return found.length > 0 ? found : [generalQuestions];
+  return found.length > 0 ? found : [fallbackKind];
 }
 
 /** Returns a hint with similar kinds, to append to an unknown-kind error. */
 export function kindHint(query: string): string {
   const ids = wordsOf(query).length === 0 ? [] : searchKinds(query).map(({ id }) => `\`${id}\``);
   const matches = ids.length === 0 ? '' : ` These match: ${ids.slice(0, 3).join(', ')}.`;
-  return `${matches} If no use case fits, \`${generalQuestions.id}\` asks the general questions.`;
+  return `${matches} If no use case fits, \`${fallbackKind.id}\` asks the general questions.`;
 }
 
 /** The kinds that match a word of the query, the best match first; all kinds for an empty query. */
@@ -33,16 +33,16 @@ export function searchKinds(query: string): readonly KindChoice[] {
   const terms = wordsOf(query);
   if (terms.length === 0) return kindChoices;
   // Keep stop words if the query has nothing else: they may be the start of a longer word.
-  const telling = terms.every((term) => filler.test(term)) ? terms : terms.filter((term) => !filler.test(term));
+  const significantTerms = terms.every((term) => stopWordPattern.test(term)) ? terms : terms.filter((term) => !stopWordPattern.test(term));
   const isNamed = ({ id, text }: KindChoice) => [id, text].some((name) => wordsOf(name).join() === terms.join());
   return kindChoices
-    .map((choice) => ({ choice, rank: relevance(choice, telling) }))
+    .map((choice) => ({ choice, rank: relevance(choice, significantTerms) }))
     .filter(({ rank }) => rank > 0)
     .sort((one, other) => Number(isNamed(other.choice)) - Number(isNamed(one.choice)) || other.rank - one.rank)
     .map(({ choice }) => choice);
 }
 
-const filler = /^(?:.|an|and|at|by|each|for|from|in|is|it|my|of|on|or|our|that|the|to|we|with)$/;
+const stopWordPattern = /^(?:.|an|and|at|by|each|for|from|in|is|it|my|of|on|or|our|that|the|to|we|with)$/;
 
 /** Sums each term's best match across the fields. A prefix match scores below any whole-word match outside the description. */
 function relevance({ id, text, detail, keywords = [] }: KindChoice, terms: readonly string[]): number {

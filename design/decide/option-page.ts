@@ -1,11 +1,11 @@
 /** Builds an option or a kind from its TypeScript logic and its texts, which are in a Markdown file in `options` or `kinds`. */
 import { type Document, Prose, type Section } from '../shared/prose';
-import type { Assessment, NamedUse } from './assessment';
+import type { Assessment, NamedUseCase } from './assessment';
 import { factsOf } from './facts';
 import type { OptionId } from './ids';
-import type { Absent, Difference, Kind, Option } from './option';
+import type { Kind, MissingInfrastructure, Option, OptionOverrides } from './option';
 import shared from './shared-texts.md';
-import { type Access, consistencyLevels, type Guarantee } from './types';
+import { consistencyLevels, type Guarantee, type PartitionAccess } from './types';
 
 /** The Markdown fields of an option's outline. Only `Decision` can depend on the answers. A kind's page may override any of them. */
 export const outlineLabels = ['Decision', 'Majority side', 'Minority side', 'After healing', 'Steps', 'Watch', 'References'] as const;
@@ -25,7 +25,7 @@ const designLabels = [
 export const assessmentLabels = [...designLabels, 'Migration', 'Testing', 'Staging', 'Monitoring', 'Debugging', 'Rollback'] as const;
 
 /** Titles of the Markdown sections that override outline fields when a cluster, database or second node is missing. */
-export const withoutTitles: Readonly<Record<Absent, string>> = {
+export const fallbackSectionTitles: Readonly<Record<MissingInfrastructure, string>> = {
   'no-cluster': 'Without a cluster',
   'no-database': 'Without a database',
   'one-node': 'Without a second node',
@@ -37,11 +37,11 @@ type Outline = Pick<Option, 'sentence' | 'partition' | 'steps' | 'watch' | 'refe
  * The TypeScript part of an option. `partition` and `references` come from a library's entry: the Markdown may override parts of
  * `partition`, and appends to `references`.
  */
-type Logic = Omit<Option, 'name' | 'guarantee' | 'assessment' | keyof Outline> & Partial<Pick<Option, 'partition' | 'references'>>;
+type OptionLogic = Omit<Option, 'name' | 'guarantee' | 'assessment' | keyof Outline> & Partial<Pick<Option, 'partition' | 'references'>>;
 
-export function optionFrom(page: Document, logic: Logic): Option {
-  const without: Partial<Record<Absent, Partial<Option>>> = { ...logic.without };
-  for (const [absent, title] of Object.entries(withoutTitles) as [Absent, string][]) {
+export function optionFrom(page: Document, logic: OptionLogic): Option {
+  const without: Partial<Record<MissingInfrastructure, Partial<Option>>> = { ...logic.without };
+  for (const [absent, title] of Object.entries(fallbackSectionTitles) as [MissingInfrastructure, string][]) {
     const section = page.sections.find((each) => each.title === title);
     if (section) without[absent] = { ...without[absent], ...outlineOf(page, logic, section) };
   }
@@ -65,16 +65,16 @@ export function kindFrom(page: Document, kind: Omit<Kind, 'text'>): Kind {
     if (!fit) throw new Error(`${page.file}:${section.line}: \`${id}\` is not in the \`fits\` of this kind.`);
     const [score, reason, own] = fit;
     const outline = outlineOf(page, {}, section);
-    const difference: Difference = typeof own === 'function' ? (answers) => ({ ...outline, ...own(answers) }) : { ...outline, ...own };
+    const difference: OptionOverrides = typeof own === 'function' ? (answers) => ({ ...outline, ...own(answers) }) : { ...outline, ...own };
     fits[id] = [score, reason, difference];
   }
   return { text: page.title, ...kind, fits };
 }
 
 /** Reads the outline fields: all of them from the top level of the page, or only the overridden ones from a section. */
-function outlineOf(page: Document, logic: Partial<Logic>, section: Section): Partial<Outline> {
+function outlineOf(page: Document, logic: Partial<OptionLogic>, section: Section): Partial<Outline> {
   type Label = (typeof outlineLabels)[number];
-  const proseFor = (use: Partial<NamedUse>) => new Prose<Label>(page, shared, factsOf(logic, use), section);
+  const proseFor = (use: Partial<NamedUseCase>) => new Prose<Label>(page, shared, factsOf(logic, use), section);
   const prose = proseFor({});
   const states = (label: Label): boolean => section === page || prose.has(label);
   const hasSide = prose.has('Majority side') || prose.has('Minority side') || prose.has('After healing');
@@ -102,7 +102,7 @@ function guaranteeOf(page: Document, prose: Prose<(typeof guaranteeLabels)[numbe
   const cap = prose.choice('CAP', ['CP', 'AP', 'neither']);
   const consistency = prose.choice('Consistency', [...consistencyLevels, 'none']);
   const texts = { scope: prose.text('Scope'), partitionCost: prose.text('Partition cost'), latency: prose.text('Latency') };
-  const access = (side: RegExp): Access => {
+  const access = (side: RegExp): PartitionAccess => {
     const [, reads = '', writes = ''] = side.exec(prose.text('Sides')) ?? [];
     return {
       reads: prose.choice('Sides', ['current', 'stale', 'fail'], reads),

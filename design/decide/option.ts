@@ -2,13 +2,13 @@
  * Types for options (solutions) and kinds (use cases). Each has a file in `options` or `kinds`, and `rank.ts` scores the options for a
  * kind. An option's texts are in Markdown: see `option-page.ts`.
  */
-import type { Assessment, NamedUse, Use } from './assessment';
+import type { Assessment, NamedUseCase, UseCase } from './assessment';
 import type { OptionId } from './ids';
-import type { Answers, Held, lateness, NumberId, QuestionId, Service } from './questions';
+import type { Answers, delayLevels, HoldDuration, NumericQuestionId, QuestionId, Service } from './questions';
 import type { CapAnswer, Guarantee } from './types';
 
 /** Infrastructure that texts and generated code cannot assume: connected nodes, a SQL database, or a second node. */
-export type Absent = 'no-cluster' | 'no-database' | 'one-node';
+export type MissingInfrastructure = 'no-cluster' | 'no-database' | 'one-node';
 
 /** One way to store state or run work in a cluster. */
 export interface Option {
@@ -41,7 +41,7 @@ export interface Option {
   /** Set if the replicas exist for local reads on every node, and so are needed even for data that may be lost. */
   readonly readEverywhere?: true;
   /** How long a change takes to reach other nodes, and why. */
-  readonly late?: readonly [(typeof lateness)[number], string];
+  readonly late?: readonly [(typeof delayLevels)[number], string];
   /** Why the option does not preserve order. */
   readonly unordered?: string;
   /** The option's drawback with several regions (`far`), and with a single region (`near`). */
@@ -58,7 +58,7 @@ export interface Option {
   /** The drawback if nearly every request reads the data. */
   readonly busy?: string;
   /** The drawback for each hold duration that the option does not suit. */
-  readonly held?: Readonly<Partial<Record<Held, string>>>;
+  readonly held?: Readonly<Partial<Record<HoldDuration, string>>>;
   /** An extra score penalty for the current answers, with its reason. */
   readonly against?: readonly [points: number, why: string];
   /** A requirement that the option fails for the current answers. Caps its score below `minFitScore`. */
@@ -84,16 +84,16 @@ export interface Option {
   readonly watch: readonly string[];
   readonly references: readonly string[];
   /** Returns the option's CAP position and consistency. */
-  readonly guarantee: (use: Use) => Guarantee;
+  readonly guarantee: (use: UseCase) => Guarantee;
   /** Returns the option's pros, cons and operating plan. */
-  readonly assessment: (use: NamedUse) => Assessment;
+  readonly assessment: (use: NamedUseCase) => Assessment;
   /** Overrides that apply without a cluster, a database or a second node. */
-  readonly without?: Readonly<Partial<Record<Absent, Partial<Option>>>>;
+  readonly without?: Readonly<Partial<Record<MissingInfrastructure, Partial<Option>>>>;
 }
 
-type Limits = Readonly<Partial<Record<NumberId, readonly [number, string]>>>;
+type Limits = Readonly<Partial<Record<NumericQuestionId, readonly [number, string]>>>;
 
-export type Need = 'Strong' | 'Causal' | 'Eventual' | 'None';
+export type ConsistencyNeed = 'Strong' | 'Causal' | 'Eventual' | 'None';
 
 /** A category of use case, such as inventory, a cache or a leader. */
 export interface Kind {
@@ -103,7 +103,7 @@ export interface Kind {
   /** Additional search terms. */
   readonly keywords: readonly string[];
   /** The default consistency requirement, which answers may change, and the invariant that must hold. */
-  readonly requires: readonly [Need, string];
+  readonly requires: readonly [ConsistencyNeed, string];
   /** A noun phrase for use in sentences, such as `the stock`. */
   readonly it: string;
   /** Default answers. These questions are asked if their answer could change the result. */
@@ -123,14 +123,17 @@ export interface Kind {
   /** A question that comes before the others, if it can change the result. */
   readonly asksFirst?: QuestionId;
   /** For each option: its base score from 0 to 10, the main reason, and any overrides for this kind. */
-  readonly fits: Readonly<Partial<Record<OptionId, readonly [number, string, Difference?]>>>;
+  readonly fits: Readonly<Partial<Record<OptionId, readonly [number, string, OptionOverrides?]>>>;
 }
 
 /** A kind's overrides of an option's fields, either constant or computed from the answers. */
-export type Difference = Partial<Option> | ((answers: Answers) => Partial<Option> | false | undefined);
+export type OptionOverrides = Partial<Option> | ((answers: Answers) => Partial<Option> | false | undefined);
 
 /** Returns the infrastructure that the answers rule out. A database does not count as missing if the option needs a new service anyway. */
-export function absentFor({ on = [] }: Pick<Option, 'on'>, { runs = ['postgres'], network, nodes }: Answers): readonly Absent[] {
+export function missingInfrastructureFor(
+  { on = [] }: Pick<Option, 'on'>,
+  { runs = ['postgres'], network, nodes }: Answers,
+): readonly MissingInfrastructure[] {
   const comesAlong = on.length > 0 && !on.some((service) => runs.includes(service));
   return [
     ...(network === 'none' ? ['no-cluster' as const] : []),

@@ -6,7 +6,7 @@ import type { Situation } from './types';
 const services: readonly Service[] = ['postgres', 'store', 'redis', 'etcd', 'kafka'];
 
 /** Maps a database to its `runs` answer. SQLite has none: it is a file on one node, which nodes cannot share. */
-const servers = { PostgreSQL: ['postgres'], MySQL: ['mysql'], 'SQL Server': ['mysql'], SQLite: [] } as const;
+const servicesByDatabase = { PostgreSQL: ['postgres'], MySQL: ['mysql'], 'SQL Server': ['mysql'], SQLite: [] } as const;
 
 interface Project {
   readonly dependencies: Iterable<string>;
@@ -20,7 +20,8 @@ interface Project {
 export function situationOf(project: Project): Situation {
   const packages = [...project.dependencies].flatMap((name) => packageOf(name) ?? []);
   const listed = services.filter((one) => packages.some(({ service }) => service === one));
-  const runs = project.database === undefined ? listed : [...servers[project.database], ...listed.filter((one) => one !== 'postgres')];
+  const runs =
+    project.database === undefined ? listed : [...servicesByDatabase[project.database], ...listed.filter((one) => one !== 'postgres')];
   return {
     ...(project.app !== undefined && { app: project.app }),
     // An application without a driver has no database. An umbrella's root has no `app`, and its drivers are elsewhere.
@@ -32,13 +33,13 @@ export function situationOf(project: Project): Situation {
 }
 
 /** The evidence in the project for each answer that was inferred from it. */
-export type Sources = Readonly<Partial<Record<QuestionId, string>>>;
+export type AnswerSources = Readonly<Partial<Record<QuestionId, string>>>;
 
 /** Saved answers do not record their origin, so an answer counts as inferred while it equals the project's. */
-export function sourcesOf(situation: Situation, project: Project): Sources {
+export function sourcesOf(situation: Situation, project: Project): AnswerSources {
   const inferred = situationOf(project);
   const discovery = [...project.dependencies].find((name) => packageOf(name)?.discovery);
-  const sources: Sources = {
+  const sources: AnswerSources = {
     runs: 'the dependencies',
     network: `\`${discovery}\` in \`mix.exs\``,
     disks: `${project.namedByAddress}, which names nodes by IP address; disks were not checked`,

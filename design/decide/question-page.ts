@@ -12,7 +12,7 @@ interface Choice {
 }
 
 /** A `Question`, plus the data that the engine needs to try typical answers and to phrase them. */
-export type AskedQuestion = {
+export type QuestionDefinition = {
   readonly text: string;
   readonly help: string;
   /** Representative answers with their estimated share of users, likeliest first. Used to ask the most relevant question first. */
@@ -27,11 +27,11 @@ export const questionLabels = ['Id', 'Help', 'Kind', 'Usual', 'Yes', 'No', 'Unit
 export const choiceLabels = ['Id', 'Detail', 'Clause', 'Alone'] as const;
 
 /** Parses the questions, keyed by id, in document order. */
-export function questionsOf(page: Document): Readonly<Record<string, AskedQuestion>> {
+export function questionsOf(page: Document): Readonly<Record<string, QuestionDefinition>> {
   return Object.fromEntries(page.sections.map((section) => entryOf(page, section)));
 }
 
-function entryOf(page: Document, section: Section): readonly [id: string, question: AskedQuestion] {
+function entryOf(page: Document, section: Section): readonly [id: string, question: QuestionDefinition] {
   const prose = new Prose<(typeof questionLabels)[number]>(page, page, {}, section);
   const kind = prose.choice('Kind', ['one', 'many', 'yes-no', 'number'] as const);
   const usual = prose.list('Usual').map((item) => {

@@ -1,5 +1,5 @@
 /** The design questions other than the kind. Their ids are the keys in answers files. */
-import { type AskedQuestion, questionsOf } from './question-page';
+import { type QuestionDefinition, questionsOf } from './question-page';
 import page from './questions.md';
 import type { AnswerValue, CapAnswer, Question, Situation } from './types';
 
@@ -7,10 +7,10 @@ import type { AnswerValue, CapAnswer, Question, Situation } from './types';
 export type Service = 'postgres' | 'store' | 'redis' | 'etcd' | 'kafka';
 
 /** Acceptable delays until other nodes see a change, strictest first. */
-export const lateness = ['now', 'seconds', 'minutes'] as const;
+export const delayLevels = ['now', 'seconds', 'minutes'] as const;
 
 /** How long one owner holds a lock, slot or reservation. */
-export type Held = 'moment' | 'job' | 'process' | 'minutes' | 'days' | 'indefinitely';
+export type HoldDuration = 'moment' | 'job' | 'process' | 'minutes' | 'days' | 'indefinitely';
 
 /** Typed answers for the engine. A missing key means unknown. */
 export interface Answers {
@@ -23,9 +23,9 @@ export interface Answers {
   readonly gigabytes?: number;
   readonly twice?: 'harmless' | 'refused' | 'merges' | 'damage';
   readonly survives?: boolean;
-  readonly late?: (typeof lateness)[number];
+  readonly late?: (typeof delayLevels)[number];
   readonly reads?: 'seldom' | 'often';
-  readonly held?: Held;
+  readonly held?: HoldDuration;
   readonly ordered?: boolean;
   readonly offline?: boolean;
   readonly disks?: boolean;
@@ -45,9 +45,9 @@ export interface Answers {
 }
 
 export type QuestionId = keyof Answers;
-export type NumberId = 'nodes' | 'writesPerSecond' | 'count' | 'gigabytes';
+export type NumericQuestionId = 'nodes' | 'writesPerSecond' | 'count' | 'gigabytes';
 
-export const questions = questionsOf(page) as Readonly<Record<QuestionId, AskedQuestion>>;
+export const questions = questionsOf(page) as Readonly<Record<QuestionId, QuestionDefinition>>;
 
 /** The answers of a situation, without those that are `unknown`. */
 export function answersOf(situation: Situation): Answers {
@@ -88,11 +88,11 @@ export function clauseOf(id: QuestionId, value: AnswerValue | undefined): string
 }
 
 /** Formats numbers with comma thousands separators, regardless of locale. */
-export const grouped = new Intl.NumberFormat('en-US');
+export const thousandsFormat = new Intl.NumberFormat('en-US');
 
 /** Formats a number with its question's unit: `200 nodes`, `125,000 changes a second`. */
 export function amountOf(id: QuestionId, value: number): string {
   const question = questions[id];
   const unit = question.kind === 'number' ? question.range.unit : '';
-  return value === 1 ? `1 ${unit.replace(/ies\b/, 'y').replace(/s\b/, '')}` : `${grouped.format(value)} ${unit}`;
+  return value === 1 ? `1 ${unit.replace(/ies\b/, 'y').replace(/s\b/, '')}` : `${thousandsFormat.format(value)} ${unit}`;
 }

@@ -2,12 +2,12 @@
 
 import { capConflict } from './cap-choice';
 import type { OptionId } from './ids';
-import { absentFor, type Kind, type Option } from './option';
+import { type Kind, missingInfrastructureFor, type Option } from './option';
 import { options } from './options/index';
-import { type Answers, amountOf, grouped, lateness, type NumberId, type Service } from './questions';
+import { type Answers, amountOf, delayLevels, type NumericQuestionId, type Service, thousandsFormat } from './questions';
 
 /** An option with its score. */
-export interface Ranked {
+export interface RankedOption {
   readonly option: OptionId;
   readonly name: string;
   readonly score: number;
@@ -20,7 +20,7 @@ export interface Ranked {
   readonly ruledOut?: true;
 }
 
-type Ranking = readonly [Ranked, ...Ranked[]];
+type Ranking = readonly [RankedOption, ...RankedOption[]];
 
 /** An option with its kind's overrides and base score applied. */
 interface Candidate {
@@ -35,85 +35,85 @@ interface Candidate {
 type Objection = readonly [points: number, why: string];
 
 /** The lowest score that counts as a good fit. If no option reaches it, the decision reports that nothing fits. */
-export const fitsWell = 5;
+export const minFitScore = 5;
 
 /** At or below this base score, the kind's reason argues against the option. */
-const poorFit = 6;
+const maxPoorFitScore = 6;
 
 /** Returns the option with the kind's overrides, and those for missing infrastructure, applied. */
 export function optionFor({ fits }: Kind, id: OptionId, answers: Answers): Option {
   const difference = fits[id]?.[2];
-  const option = changed(options[id], typeof difference === 'function' ? difference(answers) : difference);
-  return absentFor(option, answers).reduce((result, absent) => changed(result, option.without?.[absent]), option);
+  const option = withOverrides(options[id], typeof difference === 'function' ? difference(answers) : difference);
+  return missingInfrastructureFor(option, answers).reduce((result, absent) => withOverrides(result, option.without?.[absent]), option);
 }
 
 /** Copies the option only if there are overrides: a decision scores hundreds of options, and copying costs more than scoring. */
-const changed = (option: Option, change: Partial<Option> | false | undefined): Option => (change ? { ...option, ...change } : option);
+const withOverrides = (option: Option, change: Partial<Option> | false | undefined): Option => (change ? { ...option, ...change } : option);
 
 /** All options for a kind, the best first, those that are ruled out last. */
 export function rank(kind: Kind, answers: Answers): Ranking {
   const candidates = (Object.entries(kind.fits) as [OptionId, readonly [number, string]][]).map(([id, [fit, reason]]): Candidate => {
     const option = optionFor(kind, id, answers);
-    return { id, option, fit, reason: option.why ?? reason, distance: distanceOf(kind, option, answers) };
+    return { id, option, fit, reason: option.why ?? reason, distance: regionPenaltyOf(kind, option, answers) };
   });
-  const ranked = ordered(candidates, answers);
+  const ranked = scoreAndSort(candidates, answers);
   if (!answers.regions) return ranked;
   // If nothing fits, rank again without the penalty for unavoidable cross-region latency. It is still listed as a drawback.
   const waived = (one: Candidate): Candidate => (one.distance && isCentral(one.option) ? { ...one, distance: [0, one.distance[1]] } : one);
-  return withoutSharedLatency(ranked[0].score >= fitsWell ? ranked : ordered(candidates.map(waived), answers), candidates);
+  return withoutSharedLatency(ranked[0].score >= minFitScore ? ranked : scoreAndSort(candidates.map(waived), answers), candidates);
 }
 
 /** Whether requests go to a service or a quorum, which cannot be local to every region. */
 const isCentral = ({ on, decides }: Option): boolean => on !== undefined || decides === 'majority';
 
 /** Returns the multi-region penalty. It is the same for all service-backed options, unless they respond near the caller. */
-function distanceOf({ background }: Kind, option: Option, { regions, reads }: Answers): Objection | undefined {
+function regionPenaltyOf({ background }: Kind, option: Option, { regions, reads }: Answers): Objection | undefined {
   const { far, on, local } = option;
   if (!regions || (background && isCentral(option))) return undefined;
   if (far !== undefined) return [3, far];
   if (!on || local === 'requests' || (local === 'reads' && reads === 'often')) return undefined;
-  return [3, `A call from another region waits for ${namesOf(option)}: 50 to 200 ms.`];
+  return [3, `A call from another region waits for ${serviceNamesOf(option)}: 50 to 200 ms.`];
 }
 
 /** If the winner also has cross-region latency, explains each loser by its next drawback instead. */
 function withoutSharedLatency([first, ...others]: Ranking, candidates: readonly Candidate[]): Ranking {
-  const latencyOf = (one: Ranked) => candidates.find(({ id, option }) => id === one.option && isCentral(option))?.distance?.[1];
-  const explained = (one: Ranked) =>
+  const latencyOf = (one: RankedOption) => candidates.find(({ id, option }) => id === one.option && isCentral(option))?.distance?.[1];
+  const explained = (one: RankedOption) =>
     latencyOf(one) !== undefined && one.drawbacks[0] === latencyOf(one) ? { ...one, why: one.drawbacks[1] ?? one.reason } : one;
   return [first, ...(latencyOf(first) === undefined ? others : others.map(explained))];
 }
 
-function ordered(candidates: readonly Candidate[], answers: Answers): Ranking {
+function scoreAndSort(candidates: readonly Candidate[], answers: Answers): Ranking {
   const lighter = lighterOption(candidates, answers);
-  const running = runningOption(candidates, answers) ?? inMemoryOption(candidates, answers);
+  const running = bestOnExistingService(candidates, answers) ?? inMemoryOption(candidates, answers);
   const ranked = candidates
     .map((candidate) => {
-      const one = scored(candidate, answers, isHeavy(candidate.option, answers) ? lighter : undefined);
+      const one = scoreCandidate(candidate, answers, needsServiceOrQuorum(candidate.option, answers) ? lighter : undefined);
       const yields = running !== undefined && one.score >= running.score && addsCluster(candidate.option, answers);
-      return { one: yields ? behind(running, one) : one, last: one.ruledOut ? 2 : Number(yields) };
+      return { one: yields ? demoteBelow(running, one) : one, last: one.ruledOut ? 2 : Number(yields) };
     })
     .sort((first, second) => second.one.score - first.one.score || first.last - second.last)
     .map(({ one }) => one);
-  return ranked as [Ranked, ...Ranked[]];
+  return ranked as [RankedOption, ...RankedOption[]];
 }
 
 /** Returns the best fitting option on a service that the team already runs. Redis does not qualify if duplicates do damage. */
-function runningOption(candidates: readonly Candidate[], answers: Answers): Ranked | undefined {
+function bestOnExistingService(candidates: readonly Candidate[], answers: Answers): RankedOption | undefined {
   const serves = (service: Service) => answers.runs?.includes(service) && (service !== 'redis' || answers.twice !== 'damage');
   return candidates
-    .filter(({ option, fit }) => fit > fitsWell && option.on?.some(serves))
-    .map((one) => scored(one, answers))
-    .filter(({ score }) => score >= fitsWell)
+    .filter(({ option, fit }) => fit > minFitScore && option.on?.some(serves))
+    .map((one) => scoreCandidate(one, answers))
+    .filter(({ score }) => score >= minFitScore)
     .sort((one, other) => other.score - one.score)[0];
 }
 
 /** Returns the best option without a service or quorum, provided that the data may be lost and may be stale. */
-function inMemoryOption(candidates: readonly Candidate[], answers: Answers): Ranked | undefined {
+function inMemoryOption(candidates: readonly Candidate[], answers: Answers): RankedOption | undefined {
   if (answers.survives !== false || (answers.late ?? 'now') === 'now') return undefined;
   return candidates
-    .filter(({ option }) => !option.on && !isHeavy(option, answers))
-    .map((one) => scored(one, answers))
-    .filter(({ score, drawbacks }) => score > fitsWell && drawbacks.length === 0)
+    .filter(({ option }) => !option.on && !needsServiceOrQuorum(option, answers))
+    .map((one) => scoreCandidate(one, answers))
+    .filter(({ score, drawbacks }) => score > minFitScore && drawbacks.length === 0)
     .sort((one, other) => other.score - one.score)[0];
 }
 
@@ -122,13 +122,13 @@ function addsCluster({ decides, on }: Option, { runs = [] }: Answers): boolean {
   return on ? on.every((service) => service !== 'postgres' && service !== 'store' && !runs.includes(service)) : decides === 'majority';
 }
 
-function behind(running: Ranked, one: Ranked): Ranked {
+function demoteBelow(running: RankedOption, one: RankedOption): RankedOption {
   const why = 'It would be a new stateful service, and what you already run does the job.';
-  return { ...one, score: Math.max(fitsWell, running.score - 1), why, drawbacks: [why, ...one.drawbacks] };
+  return { ...one, score: Math.max(minFitScore, running.score - 1), why, drawbacks: [why, ...one.drawbacks] };
 }
 
 /** `lighter` names an option that makes this one unnecessary. */
-function scored({ id, option, fit, reason, distance }: Candidate, answers: Answers, lighter?: string): Ranked {
+function scoreCandidate({ id, option, fit, reason, distance }: Candidate, answers: Answers, lighter?: string): RankedOption {
   const { name } = option;
   const ruledOut = ruleOut(option, answers);
   if (ruledOut !== undefined) return { option: id, name, score: 0, why: ruledOut, reason, drawbacks: [ruledOut], ruledOut: true };
@@ -142,21 +142,21 @@ function scored({ id, option, fit, reason, distance }: Candidate, answers: Answe
   const drawbacks = against.map(([, why]) => why);
   const score = against.reduce((left, [points]) => left - points, fit);
   const [worst] = drawbacks;
-  const why = worst === undefined ? reason : fit <= poorFit ? `${reason} ${worst}` : worst;
-  return { option: id, name, score: Math.max(0, unmet.length > 0 ? Math.min(score, fitsWell - 1) : score), why, reason, drawbacks };
+  const why = worst === undefined ? reason : fit <= maxPoorFitScore ? `${reason} ${worst}` : worst;
+  return { option: id, name, score: Math.max(0, unmet.length > 0 ? Math.min(score, minFitScore - 1) : score), why, reason, drawbacks };
 }
 
 /** Returns the name of the best option without a service or quorum, provided that duplicates are harmless and data may be lost. */
 function lighterOption(candidates: readonly Candidate[], answers: Answers): string | undefined {
   if (answers.twice !== 'harmless' || answers.survives !== false) return undefined;
   const light = candidates
-    .filter(({ option }) => !isHeavy(option, answers) && option.keeps !== 'copies')
-    .map((one) => scored(one, answers));
-  return light.filter(({ score }) => score > fitsWell).sort((one, other) => other.score - one.score)[0]?.name;
+    .filter(({ option }) => !needsServiceOrQuorum(option, answers) && option.keeps !== 'copies')
+    .map((one) => scoreCandidate(one, answers));
+  return light.filter(({ score }) => score > minFitScore).sort((one, other) => other.score - one.score)[0]?.name;
 }
 
 /** Whether an option needs a quorum or a service. Non-durable use of an existing Redis does not count. */
-function isHeavy({ on, decides, keeps }: Option, { runs = [] }: Answers): boolean {
+function needsServiceOrQuorum({ on, decides, keeps }: Option, { runs = [] }: Answers): boolean {
   if (on?.includes('redis') && runs.includes('redis') && keeps !== 'disk') return false;
   return on !== undefined || decides === 'majority' || decides === 'outside';
 }
@@ -176,10 +176,10 @@ function ruleOut(option: Option, answers: Answers): string | undefined {
   if (option.decides === 'each-node' && answers.alone && answers.twice === 'damage' && answers.nodes !== 1)
     return 'Every node would do the work, and here duplicates do damage.';
   if (option.decides === 'each-node' && !answers.alone) return 'Every node would do the work, and here the nodes must coordinate.';
-  if (option.on && answers.runs?.includes('embedded')) return `It needs ${namesOf(option)}, and you cannot add a service.`;
+  if (option.on && answers.runs?.includes('embedded')) return `It needs ${serviceNamesOf(option)}, and you cannot add a service.`;
   for (const [id, limit, why] of limitsOf(option.most)) {
     const value = answers[id] ?? 0;
-    if (value > limit) return `${amountOf(id, value)} are more than the ${grouped.format(limit)} that it handles: ${why}.`;
+    if (value > limit) return `${amountOf(id, value)} are more than the ${thousandsFormat.format(limit)} that it handles: ${why}.`;
   }
   return undefined;
 }
@@ -188,7 +188,7 @@ function ruleOut(option: Option, answers: Answers): string | undefined {
 function unmetRequirements(option: Option, answers: Answers): readonly Objection[] {
   const { decides, keeps, late, unordered } = option;
   const { runs = [], survives, ordered, offline } = answers;
-  return applying([
+  return applicableObjections([
     [keeps === 'memory' && survives, 6, 'It saves nothing, and here the data must survive a deploy.'],
     [keeps === 'copies' && survives && !answers.rolling, 2, 'It is in memory only, and here it must survive a stop of all nodes.'],
     [runs.includes('mysql'), 5, option.postgresOnly],
@@ -197,9 +197,9 @@ function unmetRequirements(option: Option, answers: Answers): readonly Objection
     [
       (decides === 'outside' || decides === 'majority') && offline,
       4,
-      `Writes must continue while disconnected, and a node that is cut off from ${decides === 'majority' ? 'the quorum' : namesOf(option)} rejects them.`,
+      `Writes must continue while disconnected, and a node that is cut off from ${decides === 'majority' ? 'the quorum' : serviceNamesOf(option)} rejects them.`,
     ],
-    [late && lateness.indexOf(late[0]) > lateness.indexOf(answers.late ?? 'minutes'), 4, late?.[1]],
+    [late && delayLevels.indexOf(late[0]) > delayLevels.indexOf(answers.late ?? 'minutes'), 4, late?.[1]],
     [ordered, 4, unordered],
   ]);
 }
@@ -209,8 +209,12 @@ function objections(option: Option, answers: Answers): readonly Objection[] {
   const { on, decides, keeps, near, apart, least } = option;
   const { runs = [], twice, survives, regions, alone, reads, held } = answers;
   const isMissing = on && !on.some((service) => runs.includes(service));
-  return applying([
-    [isMissing, Math.min(...(on ?? []).map((service) => services[service].effort)), `You would have to run ${namesOf(option)} for it.`],
+  return applicableObjections([
+    [
+      isMissing,
+      Math.min(...(on ?? []).map((service) => services[service].effort)),
+      `You would have to run ${serviceNamesOf(option)} for it.`,
+    ],
     [
       decides === 'majority' && (runs.includes('postgres') || runs.includes('store')),
       3,
@@ -224,7 +228,7 @@ function objections(option: Option, answers: Answers): readonly Objection[] {
     [
       decides === 'outside' && twice === 'merges',
       3,
-      `A side that cannot reach ${namesOf(option)} cannot write, and here both must continue.`,
+      `A side that cannot reach ${serviceNamesOf(option)} cannot write, and here both must continue.`,
     ],
     [(on || decides === 'outside') && keeps === 'disk' && survives === false, 2, 'It persists what may be lost.'],
     [keeps === 'copies' && survives === false && !option.readEverywhere, 2, 'It replicates data that you can afford to lose.'],
@@ -242,7 +246,7 @@ function objections(option: Option, answers: Answers): readonly Objection[] {
   ]);
 }
 
-function applying(
+function applicableObjections(
   found: readonly (readonly [applies: boolean | undefined, points: number, why: string | undefined])[],
 ): readonly Objection[] {
   const against: Objection[] = [];
@@ -250,13 +254,13 @@ function applying(
   return against;
 }
 
-function limitsOf(limits: Option['most']): readonly (readonly [id: NumberId, limit: number, why: string])[] {
+function limitsOf(limits: Option['most']): readonly (readonly [id: NumericQuestionId, limit: number, why: string])[] {
   if (!limits) return [];
-  return (Object.entries(limits) as [NumberId, readonly [number, string]][]).map(([id, [limit, why]]) => [id, limit, why]);
+  return (Object.entries(limits) as [NumericQuestionId, readonly [number, string]][]).map(([id, [limit, why]]) => [id, limit, why]);
 }
 
 /** Names the services that an option runs on, for use in a sentence. */
-function namesOf({ on }: Option): string {
+function serviceNamesOf({ on }: Option): string {
   return on?.map((service) => services[service].name).join(' or ') ?? 'the owner';
 }
 

@@ -1,12 +1,12 @@
 /** When no option fits, finds the answers that would have to change, and the option that would then fit. */
 import { type Answers, answersOf, clauseOf, type QuestionId } from './questions';
-import { fitsWell, type Ranked } from './rank';
+import { minFitScore, type RankedOption } from './rank';
 import type { AnswerValue, Relaxation } from './types';
 
 type Change = readonly [QuestionId, AnswerValue];
 
 /** Less demanding answers to each question, the smallest concession first. */
-const easier: Readonly<Partial<Record<QuestionId, readonly AnswerValue[]>>> = {
+const weakerAnswers: Readonly<Partial<Record<QuestionId, readonly AnswerValue[]>>> = {
   partition: ['refuse', 'continue'],
   disks: [true],
   network: ['private'],
@@ -32,13 +32,13 @@ const easier: Readonly<Partial<Record<QuestionId, readonly AnswerValue[]>>> = {
 };
 
 /** Single changes to at most three answers, or else one set of changes. `bestWith` ranks the options with some answers replaced. */
-export function relaxations(answers: Answers, bestWith: (changed: Answers) => Ranked): readonly Relaxation[] {
-  const byQuestion = (Object.keys(easier) as QuestionId[]).map((id) => changesOf(id, answers));
+export function relaxations(answers: Answers, bestWith: (changed: Answers) => RankedOption): readonly Relaxation[] {
+  const byQuestion = (Object.keys(weakerAnswers) as QuestionId[]).map((id) => changesOf(id, answers));
   const best = (changes: readonly Change[]) => bestWith(answersOf(Object.fromEntries(changes)));
-  const helps = (changes: readonly Change[]) => best(changes).score >= fitsWell;
+  const helps = (changes: readonly Change[]) => best(changes).score >= minFitScore;
   const relaxation = (changes: readonly Change[]): Relaxation => {
     const { option, name, score, reason } = best(changes);
-    const condition = changes.map(([id, value]) => (id === 'runs' ? added(value) : clauseOf(id, value))).join(', and ');
+    const condition = changes.map(([id, value]) => (id === 'runs' ? addedServiceClause(value) : clauseOf(id, value))).join(', and ');
     return { answers: Object.fromEntries(changes), condition, option, name, score, why: reason };
   };
   // The answers to `twice` are alternatives, not degrees: a team may be able to give either.
@@ -53,7 +53,7 @@ export function relaxations(answers: Answers, bestWith: (changed: Answers) => Ra
   // Concede everything, then take back whatever is not needed.
   const allWith = (service: number) =>
     byQuestion.flatMap((changes) => (changes[0]?.[0] === 'runs' ? changes.slice(service, service + 1) : changes.slice(-1)));
-  let needed = easier.runs?.map((_, service) => allWith(service)).find(helps) ?? allWith(0);
+  let needed = weakerAnswers.runs?.map((_, service) => allWith(service)).find(helps) ?? allWith(0);
   for (const change of [...needed].reverse()) {
     const fewer = needed.filter((one) => one !== change);
     if (helps(fewer)) needed = fewer;
@@ -62,7 +62,7 @@ export function relaxations(answers: Answers, bestWith: (changed: Answers) => Ra
 }
 
 function changesOf(id: QuestionId, answers: Answers): readonly Change[] {
-  const [now, values = []] = [answers[id], easier[id]];
+  const [now, values = []] = [answers[id], weakerAnswers[id]];
   if (now === undefined) return [];
   // Neither CAP answer is weaker than the other, so always try the opposite one.
   if (id === 'partition') return values.filter((value) => value !== now).map((value) => [id, value]);
@@ -77,7 +77,7 @@ function changesOf(id: QuestionId, answers: Answers): readonly Change[] {
   return less.map((value) => [id, value]);
 }
 
-function added(services: AnswerValue): string {
+function addedServiceClause(services: AnswerValue): string {
   const service = [services].flat().at(-1);
   return service === 'postgres' ? 'you run Postgres' : clauseOf('runs', service);
 }

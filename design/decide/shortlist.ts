@@ -1,13 +1,13 @@
 /** Selects the options that a decision's first screen shows. */
-import { fits, rivalIn, useOf } from './decide';
+import { isGoodFit, rivalIn, useCaseOf } from './decide';
 import { kinds } from './kinds/index';
-import type { Considered, Decision } from './types';
+import type { ConsideredOption, Decision } from './types';
 
-type Loser = Pick<Considered, 'option' | 'name' | 'why'>;
+type Loser = Pick<ConsideredOption, 'option' | 'name' | 'why'>;
 
 /** Returns the options that the team would likely have tried first, except the recommended, picked or runner-up option. */
 function obviousLosers(decision: Decision): readonly Loser[] {
-  const use = useOf(decision.situation);
+  const use = useCaseOf(decision.situation);
   if (!use) return [];
   const { obvious = [], notRedis } = kinds[use.kind];
   const runsRedis = use.answers.runs?.includes('redis');
@@ -28,8 +28,8 @@ export function whyNot(decision: Decision): readonly Omit<Loser, 'option'>[] {
 }
 
 /** The options that fit, the picked one, the obvious losers, and Raft and the CRDT as the two ends of the trade-off. */
-export function shortlist(decision: Decision): readonly Considered[] {
+export function shortlist(decision: Decision): readonly ConsideredOption[] {
   const { recommended, chosen, others } = decision;
   const named = ['ra', 'delta-crdt', chosen?.option, ...obviousLosers(decision).map(({ option }) => option)];
-  return [...(recommended ? [recommended] : []), ...others.filter((one) => fits(one) || named.includes(one.option))];
+  return [...(recommended ? [recommended] : []), ...others.filter((one) => isGoodFit(one) || named.includes(one.option))];
 }

@@ -3,7 +3,7 @@ import { didYouMean } from '../../core/text/nearest';
 import { decide, kindQuestion } from './decide';
 import { options } from './options/index';
 import { amountOf, type QuestionId, questionOf, questions } from './questions';
-import { booleanIn, idIn, isAmbiguousNumber, isBlank, itemsIn, numberIn } from './spelling';
+import { booleanIn, isAmbiguousNumber, isBlank, itemsIn, matchId, numberIn } from './spelling';
 import type { AnswerValue, Question, Situation } from './types';
 
 /** A validation error. `path` is the offending key, or empty for the whole input. */
@@ -22,12 +22,12 @@ export const allQuestions: readonly Question[] = [kindQuestion, ...(Object.keys(
 export type NumberSource = (path: string) => string | undefined;
 
 /** Reads the value of one key. */
-export type Field = (value: unknown, source?: string) => Read | undefined;
+export type FieldParser = (value: unknown, source?: string) => ParseResult | undefined;
 
 /** Reads a mapping whose keys may be in any letter case. `at` is its path with a final dot, or empty. Blank values are left out. */
 export function readFields(
   input: object,
-  fields: Readonly<Record<string, Field>>,
+  fields: Readonly<Record<string, FieldParser>>,
   at = '',
   sourceOf?: NumberSource,
 ): { readonly values: Record<string, AnswerValue>; readonly errors: readonly SituationError[] } {
@@ -36,7 +36,7 @@ export function readFields(
   const errors: SituationError[] = [];
   for (const [key, value] of Object.entries(input)) {
     const path = at + key;
-    const id = idIn(key, known);
+    const id = matchId(key, known);
     if (id === undefined) {
       errors.push({ path, message: `There is no answer with this name.${didYouMean(key, known)} Expected one of ${known.join(', ')}.` });
       continue;
@@ -44,7 +44,7 @@ export function readFields(
     const source = typeof value === 'number' ? sourceOf?.(path) : undefined;
     const read = value === null || value === undefined ? undefined : fields[id]?.(value, source);
     if (read === undefined) continue;
-    if ('expected' in read) errors.push({ path, message: `Found ${source ?? shown(value)}; expected ${read.expected}` });
+    if ('expected' in read) errors.push({ path, message: `Found ${source ?? quoteValue(value)}; expected ${read.expected}` });
     else if (id in values) errors.push({ path, message: `\`${id}\` is answered twice. Remove one of the two.` });
     else values[id] = read.value;
   }
@@ -52,12 +52,12 @@ export function readFields(
 }
 
 /** The field that holds the answer to a question. */
-export function fieldOf(question: Question): Field {
+export function fieldOf(question: Question): FieldParser {
   // Three decimals are plausible for a size or a time, unless the last is a zero.
   const isMeasure = question.range?.unit === 'GB' || question.range?.unit === 'ms';
   return (value, source) => {
     if (isBlank(value)) return undefined;
-    return answerTo(question, isAmbiguousNumber(source) && (!isMeasure || source.endsWith('0')) ? source : value);
+    return parseAnswer(question, isAmbiguousNumber(source) && (!isMeasure || source.endsWith('0')) ? source : value);
   };
 }
 
@@ -67,14 +67,17 @@ export function readSituation(
   sourceOf?: NumberSource,
 ): { readonly situation: Situation; readonly errors: readonly SituationError[] } {
   if (!isMapping(input))
-    return { situation: {}, errors: [{ path: '', message: `Found ${shown(input)}; expected answers, such as \`kind: inventory\`.` }] };
+    return { situation: {}, errors: [{ path: '', message: `Found ${quoteValue(input)}; expected answers, such as \`kind: inventory\`.` }] };
   const { values, errors } = readFields(input, situationFields, '', sourceOf);
   const { version: _version, ...answers } = values;
   const situation: Situation = answers;
   const wrongOption = optionError(situation);
   if (wrongOption === undefined) return { situation, errors };
   const { option: _, ...rest } = situation;
-  return { situation: rest, errors: [...errors, { path: 'option', message: `Found ${shown(situation.option)}; expected ${wrongOption}` }] };
+  return {
+    situation: rest,
+    errors: [...errors, { path: 'option', message: `Found ${quoteValue(situation.option)}; expected ${wrongOption}` }],
+  };
 }
 
 /** Returns the "expected …" part of the error if the picked option is not one of the kind's. */
@@ -86,26 +89,26 @@ export function optionError(situation: Situation): string | undefined {
   return ids.includes(option) ? undefined : `an option for ${kind}: ${ids.join(', ')}.${didYouMean(option, ids)}`;
 }
 
-export const nameField: Field = (value) => {
+export const nameField: FieldParser = (value) => {
   const text = typeof value === 'number' ? String(value) : value;
   const isName = typeof text === 'string' && /\S/.test(text) && text.length <= 100;
   return isName ? { value: text } : { expected: 'a name, such as seat reservations.' };
 };
 
-export const appField: Field = (value) => {
+export const appField: FieldParser = (value) => {
   if (isBlank(value)) return undefined;
   const app = typeof value === 'string' ? value.trim().replace(/^:|(?<=[a-z\d])(?=[A-Z])/g, (colon) => (colon ? '' : '_')) : '';
   const isApp = /^[a-z][a-z0-9_]*$/i.test(app) && app.length <= 100;
   return isApp ? { value: app.toLowerCase() } : { expected: 'the name of an OTP application, such as my_app.' };
 };
 
-const situationFields: Readonly<Record<string, Field>> = {
+const situationFields: Readonly<Record<string, FieldParser>> = {
   name: nameField,
   app: appField,
   option(value) {
     if (isBlank(value)) return undefined;
     return typeof value === 'string'
-      ? { value: idIn(value, Object.keys(options)) ?? value }
+      ? { value: matchId(value, Object.keys(options)) ?? value }
       : { expected: 'the id of an option, such as ra.' };
   },
   ...Object.fromEntries(allQuestions.map((question) => [question.id, fieldOf(question)])),
@@ -119,11 +122,11 @@ const situationFields: Readonly<Record<string, Field>> = {
 };
 
 /** The parsed answer or, on failure, a description of the expected value. */
-export type Read = { readonly value: AnswerValue } | { readonly expected: string };
+export type ParseResult = { readonly value: AnswerValue } | { readonly expected: string };
 
 /** Reads the answer to a question. */
-export function answerTo(question: Question, value: unknown): Read {
-  if (idIn(value, [unknown]) && question.id !== 'kind') return { value: unknown };
+export function parseAnswer(question: Question, value: unknown): ParseResult {
+  if (matchId(value, [unknown]) && question.id !== 'kind') return { value: unknown };
   switch (question.kind) {
     case 'yes-no': {
       const answer = booleanIn(value);
@@ -132,7 +135,7 @@ export function answerTo(question: Question, value: unknown): Read {
     case 'number': {
       if (isAmbiguousNumber(value))
         return {
-          expected: `${value.trim().replace('.', '')} or ${decimal(value)}: the dot could be a thousands separator or a decimal point.`,
+          expected: `${value.trim().replace('.', '')} or ${unambiguousDecimal(value)}: the dot could be a thousands separator or a decimal point.`,
         };
       const { minimum, maximum, unit } = question.range ?? { minimum: 0, maximum: Number.MAX_SAFE_INTEGER, unit: '' };
       const number = numberIn(value);
@@ -143,8 +146,8 @@ export function answerTo(question: Question, value: unknown): Read {
     case 'many': {
       const ids = (question.choices ?? []).map(({ id }) => id);
       const given = question.kind === 'many' ? itemsIn(value, ids) : [value];
-      const chosen = [...new Set(given.flatMap((one) => idIn(one, ids) ?? []))];
-      const wrong = given.filter((one) => idIn(one, ids) === undefined);
+      const chosen = [...new Set(given.flatMap((one) => matchId(one, ids) ?? []))];
+      const wrong = given.filter((one) => matchId(one, ids) === undefined);
       const [first] = chosen;
       if (wrong.length === 0 && first !== undefined) return { value: question.kind === 'many' ? chosen : first };
       const several = question.kind === 'many' ? 'a list of ' : 'one of ';
@@ -154,7 +157,7 @@ export function answerTo(question: Question, value: unknown): Read {
 }
 
 /** Rewrites an ambiguous number as a clear decimal fraction: `1.200` as `1.2`, and `1.234` as `1.2340`. */
-function decimal(text: string): string {
+function unambiguousDecimal(text: string): string {
   return text.trim().endsWith('0') ? String(Number(text)) : `${text.trim()}0`;
 }
 
@@ -172,7 +175,7 @@ export function isMapping(value: unknown): value is Readonly<Record<string, unkn
 }
 
 /** Formats a value for an error message, truncated to 60 characters. */
-export function shown(value: unknown): string {
+export function quoteValue(value: unknown): string {
   const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? 'nothing');
   return text.length > 60 ? `${text.slice(0, 60)}…` : text;
 }

@@ -1,7 +1,7 @@
 /** Answers as people write them: any letter case, `yes` and `no`, product names, numbers with separators. */
 
 /** Text without letter case, spaces, hyphens and underscores, for comparing. */
-export function folded(text: string): string {
+export function normalizeWord(text: string): string {
   return text
     .normalize('NFKC')
     .toLowerCase()
@@ -9,10 +9,10 @@ export function folded(text: string): string {
 }
 
 /** Returns the id that the text matches, ignoring case and separators and accepting synonyms. */
-export function idIn(text: unknown, ids: readonly string[]): string | undefined {
+export function matchId(text: unknown, ids: readonly string[]): string | undefined {
   if (typeof text !== 'string') return undefined;
-  const word = folded(text).replace(/^:/, '');
-  return ids.find((id) => folded(id) === word) ?? ids.find((id) => synonyms.get(id)?.includes(word));
+  const word = normalizeWord(text).replace(/^:/, '');
+  return ids.find((id) => normalizeWord(id) === word) ?? ids.find((id) => synonyms.get(id)?.includes(word));
 }
 
 /** Alternative names for choice ids, in the form that `normalizeWord` returns. */
@@ -34,8 +34,8 @@ export function isBlank(value: unknown): boolean {
 
 export function booleanIn(value: unknown): boolean | undefined {
   if (typeof value !== 'string') return typeof value === 'boolean' ? value : undefined;
-  if (/^(?:true|yes|y|on)$/.test(folded(value))) return true;
-  return /^(?:false|no|n|off)$/.test(folded(value)) ? false : undefined;
+  if (/^(?:true|yes|y|on)$/.test(normalizeWord(value))) return true;
+  return /^(?:false|no|n|off)$/.test(normalizeWord(value)) ? false : undefined;
 }
 
 /** `1.200` is 1200 in German and 1.2 in English. */
@@ -56,6 +56,6 @@ export function itemsIn(value: unknown, ids: readonly string[]): readonly unknow
   return [value]
     .flat()
     .flatMap((item) => (typeof item === 'string' ? item.split(/[,;+&]|\band\b/i) : [item]))
-    .flatMap((item) => (typeof item === 'string' && idIn(item, ids) === undefined ? item.trim().split(/\s+/) : [item]))
+    .flatMap((item) => (typeof item === 'string' && matchId(item, ids) === undefined ? item.trim().split(/\s+/) : [item]))
     .filter((item) => !isBlank(item));
 }

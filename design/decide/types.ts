@@ -51,7 +51,7 @@ export interface Decision {
   /** The option picked by `situation.option`, if it is not the recommended one. Also listed in `others`. */
   readonly chosen?: Recommendation;
   /** All other options that were considered, best first; those that are ruled out last, with the reason. */
-  readonly others: readonly Considered[];
+  readonly others: readonly ConsideredOption[];
   /** The defaults used for unanswered questions whose answer could change the recommendation. */
   readonly assumed: readonly { readonly question: string; readonly text: string; readonly otherwise: string }[];
   /** The question whose answer can still change the recommendation most; absent when none can. */
@@ -71,13 +71,13 @@ export interface CapChoice {
 }
 
 /** Other answers with which an option would fit, and that option. */
-export interface Relaxation extends Pick<Considered, 'option' | 'name' | 'score' | 'why'> {
+export interface Relaxation extends Pick<ConsideredOption, 'option' | 'name' | 'score' | 'why'> {
   readonly answers: Situation;
   /** The answers as part of a sentence: `duplicates do no harm`. */
   readonly condition: string;
 }
 
-export interface Considered {
+export interface ConsideredOption {
   /** Id of a file in `design/decide/options`. */
   readonly option: string;
   readonly name: string;
@@ -90,7 +90,7 @@ export interface Considered {
   readonly ruledOut?: true;
 }
 
-export interface Recommendation extends Considered {
+export interface Recommendation extends ConsideredOption {
   /** The decision in one sentence: `Keep the stock in Postgres, and let a constraint refuse the last seat twice.` */
   readonly sentence: string;
   /** The behaviour on each side of a partition, and after it heals. */
@@ -117,13 +117,13 @@ export interface Guarantee {
   /** The external service that holds the data, such as `Postgres`. If set, `majority` means the side that reaches it, whatever its size. */
   readonly service?: string;
   /** Absent where nodes neither read nor write through the option, as with a transport. */
-  readonly sides?: { readonly majority: Access; readonly minority: Access };
+  readonly sides?: { readonly majority: PartitionAccess; readonly minority: PartitionAccess };
 }
 
 export type ConsistencyLevel = (typeof consistencyLevels)[number];
 
 /** How reads and writes behave on one side of a partition. */
-export interface Access {
+export interface PartitionAccess {
   /** `current`: every acknowledged write is seen. `stale`: an answer that may lack what the other side wrote. */
   readonly reads: 'current' | 'stale' | 'fail';
   /** `buffered`: accepted, and delivered after the partition heals. */

@@ -2,14 +2,14 @@
 
 import { etcd as etcdLibrary } from '../../core/libraries/etcd';
 import type { KindId, OptionId } from './ids';
-import type { Difference, Kind, Option } from './option';
+import type { Kind, Option, OptionOverrides } from './option';
 import { etcd } from './options/etcd';
 import { options } from './options/index';
 import { redis } from './options/redis';
 import type { Answers } from './questions';
 
 /** Penalizes a cookie for shared state: only one browser has it, and the server sees it only during that browser's requests. */
-export function oneBrowser({ shared, offline, twice }: Answers): Partial<Option> {
+export function cookieScopePenalty({ shared, offline, twice }: Answers): Partial<Option> {
   if (offline || twice === 'merges')
     return { against: [7, 'A cookie stays in one browser, and here changes from several places must merge.'] };
   return shared ? { against: [7, 'A cookie stays in one browser, and here other devices or the server itself must read it.'] } : {};
@@ -42,9 +42,9 @@ export const durableRedis: Partial<Option> = {
 };
 
 /** Reuses the recipe, texts and overrides that an option has for another kind, then applies `own`. */
-export function asFor(kind: KindId, { fits }: Pick<Kind, 'fits'>, id: OptionId, own?: Difference): Difference {
+export function reuseFromKind(kind: KindId, { fits }: Pick<Kind, 'fits'>, id: OptionId, own?: OptionOverrides): OptionOverrides {
   const { guarantee, assessment } = options[id];
-  const applied = (difference: Difference | undefined, answers: Answers) =>
+  const applied = (difference: OptionOverrides | undefined, answers: Answers) =>
     typeof difference === 'function' ? difference(answers) : difference;
   return (answers) => ({
     recipe: kind,
@@ -55,10 +55,10 @@ export function asFor(kind: KindId, { fits }: Pick<Kind, 'fits'>, id: OptionId, 
   });
 }
 
-export const expires = { lacks: 'It expires unless it is renewed, and here it must last until its holder leaves.' };
+export const lacksPermanentHold = { lacks: 'It expires unless it is renewed, and here it must last until its holder leaves.' };
 
 /** Overrides for using Redis to reject a second holder or a duplicate request. */
-export function redisDecides({ twice, runs }: Answers): Partial<Option> {
+export function redisAsArbiter({ twice, runs }: Answers): Partial<Option> {
   if (twice === 'damage') return { lacks: 'A Redis failover can let a second one through, and here duplicates do damage.' };
   return runs?.includes('redis') ? {} : { against: [3, 'It is a new service, for a guarantee that a failover can break.'] };
 }
@@ -103,10 +103,10 @@ export const storeLease: Partial<Option> = {
 };
 
 /** Beyond these, one Raft group is a bottleneck: its leader orders every write, and each voter holds all of the state. */
-export const oneGroup = { writesPerSecond: 10_000, gigabytes: 100 } as const;
+export const singleRaftGroupLimits = { writesPerSecond: 10_000, gigabytes: 100 } as const;
 
 /** Penalizes Multi-Raft if a single Raft group can handle the load. */
-export function needsManyGroups({ writesPerSecond = 0, gigabytes = 0 }: Answers): Partial<Option> {
-  const isEnough = writesPerSecond <= oneGroup.writesPerSecond && gigabytes <= oneGroup.gigabytes;
+export function multiRaftPenalty({ writesPerSecond = 0, gigabytes = 0 }: Answers): Partial<Option> {
+  const isEnough = writesPerSecond <= singleRaftGroupLimits.writesPerSecond && gigabytes <= singleRaftGroupLimits.gigabytes;
   return isEnough ? { against: [3, 'One Raft group handles this load, without routing or rebalancing.'] } : {};
 }

@@ -1,19 +1,19 @@
 /** Raft, CRDTs, Paxos and Multi-Raft with leader leases: why each is or is not for a situation. */
-import type { Use } from '../decide/assessment';
-import { fits } from '../decide/decide';
+import type { UseCase } from '../decide/assessment';
+import { isGoodFit } from '../decide/decide';
 import { amountOf } from '../decide/questions';
-import type { Considered } from '../decide/types';
-import { oneGroup } from '../decide/variants';
-import { needOf } from './requirements';
+import type { ConsideredOption } from '../decide/types';
+import { singleRaftGroupLimits } from '../decide/variants';
+import { requiredConsistencyOf } from './requirements';
 import type { AlgorithmVerdict } from './types';
 
 /** Empty where neither Raft nor a CRDT is a candidate. */
-export function algorithmsFor(use: Use, options: readonly Considered[]): readonly AlgorithmVerdict[] {
+export function algorithmsFor(use: UseCase, options: readonly ConsideredOption[]): readonly AlgorithmVerdict[] {
   const [raft, crdt, groups] = [['ra', 'raft-groups'], ['yjs', 'delta-crdt'], ['raft-groups']].map((ids) =>
     ids.map((id) => options.find(({ option }) => option === id)).find((one) => one !== undefined),
   );
   if (!raft && !crdt) return [];
-  const isStrong = needOf(use)[0] === 'Strong';
+  const isStrong = requiredConsistencyOf(use)[0] === 'Strong';
   return [
     {
       name: 'Raft',
@@ -50,20 +50,20 @@ export function algorithmsFor(use: Use, options: readonly Considered[]): readonl
 
 type Verdict = Pick<AlgorithmVerdict, 'fits' | 'verdict' | 'option'>;
 
-function verdictOn(considered: Considered | undefined, otherwise: string): Verdict {
+function verdictOn(considered: ConsideredOption | undefined, otherwise: string): Verdict {
   if (!considered) return { fits: false, verdict: otherwise };
   const { option, name, score, why, ruledOut } = considered;
-  return { option, fits: fits(considered), verdict: `${name}: ${ruledOut ? 'ruled out' : `${score} of 10`}. ${why}` };
+  return { option, fits: isGoodFit(considered), verdict: `${name}: ${ruledOut ? 'ruled out' : `${score} of 10`}. ${why}` };
 }
 
-function leaseVerdict({ answers }: Use, isStrong: boolean): Verdict {
+function leaseVerdict({ answers }: UseCase, isStrong: boolean): Verdict {
   if (!isStrong) return { fits: false, verdict: 'It scales strong consistency, which these answers do not ask for.' };
-  const [excess] = (['writesPerSecond', 'gigabytes'] as const).filter((id) => (answers[id] ?? 0) > oneGroup[id]);
+  const [excess] = (['writesPerSecond', 'gigabytes'] as const).filter((id) => (answers[id] ?? 0) > singleRaftGroupLimits[id]);
   const gain = excess
     ? `at ${amountOf(excess, answers[excess] ?? 0)}, splitting the keys takes the load off a single leader`
     : answers.regions && 'each range can have its leader in the region that uses it, and the lease makes reads there local';
   if (!gain) {
-    const limits = `${amountOf('writesPerSecond', oneGroup.writesPerSecond)} or ${amountOf('gigabytes', oneGroup.gigabytes)}`;
+    const limits = `${amountOf('writesPerSecond', singleRaftGroupLimits.writesPerSecond)} or ${amountOf('gigabytes', singleRaftGroupLimits.gigabytes)}`;
     return {
       fits: false,
       verdict: `In one region, one Raft group or one primary is simpler. Reconsider above about ${limits}.`,

@@ -1,21 +1,21 @@
 /** Short, design-specific texts that replace the evaluation's general ones in a saved decision. */
-import { enumerated } from '../../core/text/words';
+import { joinWithAnd } from '../../core/text/words';
 import type { Code } from '../code/types';
 import { consistencyLevels } from '../decide/types';
-import type { Labelled } from '../shared/labelled';
-import type { Subject } from './evaluate';
+import type { LabelledText } from '../shared/labelled';
+import type { EvaluationSubject } from './evaluate';
 import { generatedTests } from './listings';
 import { quorumOf } from './quorum';
-import { needOf } from './requirements';
+import { requiredConsistencyOf } from './requirements';
 
-export interface Brief {
-  readonly consistency: readonly Labelled[];
+export interface EvaluationSummary {
+  readonly consistency: readonly LabelledText[];
   readonly testing: readonly string[];
   readonly gotchas: readonly string[];
   readonly debugging: readonly string[];
 }
 
-export function briefOf(subject: Subject, code: Code): Brief {
+export function evaluationSummaryOf(subject: EvaluationSubject, code: Code): EvaluationSummary {
   return {
     consistency: consistencyOf(subject),
     testing: testingOf(subject, code),
@@ -24,9 +24,9 @@ export function briefOf(subject: Subject, code: Code): Brief {
   };
 }
 
-function consistencyOf({ use, selected: { guarantee } }: Subject): readonly Labelled[] {
+function consistencyOf({ use, selected: { guarantee } }: EvaluationSubject): readonly LabelledText[] {
   const { consistency, scope, latency } = guarantee;
-  const [need, rule] = needOf(use);
+  const [need, rule] = requiredConsistencyOf(use);
   const isNeeded = need === 'Strong' && consistency === consistencyLevels[0];
   const weaker = `Causal or eventual consistency would break “${rule.replace(/\.$/, '')}” in a partition. Sequential allows stale reads.`;
   return [
@@ -36,28 +36,28 @@ function consistencyOf({ use, selected: { guarantee } }: Subject): readonly Labe
   ];
 }
 
-function testingOf(subject: Subject, code: Code): readonly string[] {
+function testingOf(subject: EvaluationSubject, code: Code): readonly string[] {
   const { testing, staging } = subject.assessment;
   const { service, sides } = subject.selected.guarantee;
   const commands = generatedTests(code).map(({ command }) => command);
-  const cuts = present([
+  const cuts = onlyStrings([
     isMesh(subject) && 'from its peers with `iptables`',
     service !== undefined && `from ${service} through a proxy (\`toxiproxy-cli toxic add --type timeout PROXY\`)`,
   ]);
   const refuses = sides?.minority.writes === 'fail' && sides.majority.writes === 'accepted';
   const expected = refuses ? ': its writes must fail, and recover after the heal' : ', and compare with the partition handling above';
-  return present([
-    commands.length > 0 && `Run ${enumerated(commands)}.`,
+  return onlyStrings([
+    commands.length > 0 && `Run ${joinWithAnd(commands)}.`,
     testing[0],
-    staging ?? (cuts.length > 0 ? `In staging, cut one node off ${enumerated(cuts)}${expected}.` : testing[1]),
+    staging ?? (cuts.length > 0 ? `In staging, cut one node off ${joinWithAnd(cuts)}${expected}.` : testing[1]),
   ]);
 }
 
-function gotchasOf(subject: Subject, { module }: Code): readonly string[] {
+function gotchasOf(subject: EvaluationSubject, { module }: Code): readonly string[] {
   const { selected, assessment, use } = subject;
   const hasVoters = majorityOf(subject) > 1;
   const keepsValues = hasVoters && use.kind !== 'leader' && use.kind !== 'lock';
-  return present([
+  return onlyStrings([
     ...selected.watch,
     hasVoters &&
       'Never force a side with fewer than `div(n, 2) + 1` voters back into service while the other may run: that is a split brain.',
@@ -69,11 +69,11 @@ function gotchasOf(subject: Subject, { module }: Code): readonly string[] {
   ]);
 }
 
-function debuggingOf(subject: Subject, { module }: Code): readonly string[] {
+function debuggingOf(subject: EvaluationSubject, { module }: Code): readonly string[] {
   const { debugging, clocks, ignoresSkew } = subject.assessment;
   const majority = majorityOf(subject);
   const skew = clocks !== undefined && !ignoresSkew ? ' Expiry follows the leader’s clock, so also watch each voter’s NTP offset.' : '';
-  return present([
+  return onlyStrings([
     debugging,
     isMesh(subject) &&
       'If a peer keeps leaving, `:net_kernel.monitor_nodes(true, [:nodedown_reason])` reports why, and `Node.ping/1` tests the link.',
@@ -83,15 +83,15 @@ function debuggingOf(subject: Subject, { module }: Code): readonly string[] {
   ]);
 }
 
-function isMesh({ option, use: { answers } }: Subject): boolean {
+function isMesh({ option, use: { answers } }: EvaluationSubject): boolean {
   return (option.connected === 'trusted' || option.sends !== undefined) && answers.nodes !== 1 && answers.network !== 'none';
 }
 
 /** Returns the quorum size, or 0 if the application's nodes do not vote. */
-function majorityOf({ option, assessment }: Subject): number {
+function majorityOf({ option, assessment }: EvaluationSubject): number {
   return (option.connected && quorumOf(assessment).majority) || 0;
 }
 
-function present(texts: readonly (string | false | undefined)[]): readonly string[] {
+function onlyStrings(texts: readonly (string | false | undefined)[]): readonly string[] {
   return texts.filter((text) => typeof text === 'string');
 }

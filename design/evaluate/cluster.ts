@@ -2,14 +2,14 @@
 import { fullMeshLimit } from '../../core/libraries/erlang';
 import { packageOf } from '../../core/libraries/functions';
 import type { ProjectFacts } from '../code/types';
-import type { Use } from '../decide/assessment';
-import { recommendedFor, useOf } from '../decide/decide';
+import type { UseCase } from '../decide/assessment';
+import { recommendedFor, useCaseOf } from '../decide/decide';
 import type { Option } from '../decide/option';
 import { amountOf } from '../decide/questions';
-import type { Labelled } from '../shared/labelled';
+import type { LabelledText } from '../shared/labelled';
 import { assumedNodes } from './requirements';
 
-export function clusterOf({ kind, answers }: Use, id: string, option: Option, project: ProjectFacts): readonly Labelled[] {
+export function clusterOf({ kind, answers }: UseCase, id: string, option: Option, project: ProjectFacts): readonly LabelledText[] {
   const { nodes = assumedNodes, network = 'private', regions = false } = answers;
   const size = amountOf('nodes', nodes);
   if (network === 'none' || id === 'no-cluster') {
@@ -34,7 +34,7 @@ export function clusterOf({ kind, answers }: Use, id: string, option: Option, pr
   const links = ((nodes * (nodes - 1)) / 2).toLocaleString('en');
   const side = nodes > fullMeshLimit ? 'above' : 'within';
   const scale = `${size}: ${side} the usual limit of a full mesh, about ${fullMeshLimit} nodes.${nodes > fullMeshLimit ? ` A full mesh has ${links} connections.` : ''}`;
-  const topology = kind === 'cluster' ? id : recommendedFor(useOf({ kind: 'cluster', nodes, network, regions }) as Use).option;
+  const topology = kind === 'cluster' ? id : recommendedFor(useCaseOf({ kind: 'cluster', nodes, network, regions }) as UseCase).option;
   const usesPartisan = topology === 'partisan' && option.connected !== 'trusted';
   if (option.connected === undefined && option.sends === undefined && !project.dependencies.some((name) => packageOf(name)?.discovery)) {
     return [
@@ -60,11 +60,11 @@ function setupOf({ connected, sends }: Option, favoursPartisan: boolean, network
   if (!favoursPartisan) return 'Distributed Erlang on a private network, as a full mesh.';
   if (connected === 'any')
     return `${matrix}. The generated code sends over distributed Erlang until you move it to \`:partisan.forward_message/2\`.`;
-  const remedy =
+  const advice =
     network === 'open'
       ? 'put its nodes on a private network, or use TLS distribution'
       : 'keep its nodes in one tuned mesh, or in a smaller cluster of their own';
-  return `Distributed Erlang. ${matrix}, but this option does not run over Partisan: ${remedy}.`;
+  return `Distributed Erlang. ${matrix}, but this option does not run over Partisan: ${advice}.`;
 }
 
 function discoveryOf({ decides }: Option, { dependencies }: ProjectFacts): string {

@@ -1,9 +1,9 @@
 /** The four consistency levels, for comparison with the one that an option gives. */
 
-import type { Use } from '../decide/assessment';
+import type { UseCase } from '../decide/assessment';
 import { type ConsistencyLevel, consistencyLevels, type Guarantee } from '../decide/types';
 import { capLabel } from './guarantee';
-import { needOf } from './requirements';
+import { requiredConsistencyOf } from './requirements';
 import type { ConsistencyModel } from './types';
 
 const models: Readonly<Record<ConsistencyLevel, Omit<ConsistencyModel, 'level' | 'given'>>> = {
@@ -38,8 +38,8 @@ export function consistencyModels({ consistency }: Guarantee): readonly Consiste
 }
 
 /** Returns a sentence that compares the required consistency with the option's guarantee. */
-export function againstNeed(use: Use, guarantee: Guarantee): string {
-  const [need] = needOf(use);
+export function consistencyFitText(use: UseCase, guarantee: Guarantee): string {
+  const [need] = requiredConsistencyOf(use);
   const fallsShort = guarantee.consistency !== 'linearizable' && guarantee.consistency !== 'sequential';
   const cap = capLabel({ ...guarantee, consistency: 'none' }).replace(/^N/, 'n');
   if (need === 'None') return `This option is ${cap}.`;

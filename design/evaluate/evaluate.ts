@@ -1,19 +1,19 @@
 /** Builds a decision's full evaluation from the options' Markdown, the answers, the project and the generated code. */
 import { fullMeshLimit } from '../../core/libraries/erlang';
 import type { Code, ProjectFacts } from '../code/types';
-import type { Assessment, NamedUse } from '../decide/assessment';
-import { rivalIn, selectedIn, useOf } from '../decide/decide';
+import type { Assessment, NamedUseCase } from '../decide/assessment';
+import { rivalIn, selectedOptionOf, useCaseOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import type { Option } from '../decide/option';
 import { sourcesOf } from '../decide/project';
-import { amountOf, grouped, type NumberId } from '../decide/questions';
+import { amountOf, type NumericQuestionId, thousandsFormat } from '../decide/questions';
 import { optionFor, rank } from '../decide/rank';
 import type { Decision, Recommendation } from '../decide/types';
-import type { Labelled } from '../shared/labelled';
+import type { LabelledText } from '../shared/labelled';
 import { algorithmsFor } from './algorithms';
 import { clusterOf } from './cluster';
-import { againstNeed, consistencyModels } from './consistency';
+import { consistencyFitText, consistencyModels } from './consistency';
 import { capLabel } from './guarantee';
 import { configurationOf, generatedTests, operationsOf } from './listings';
 import { commonMistakes, debuggingOf, stagingTests } from './operating';
@@ -22,8 +22,8 @@ import { currentStateOf, requirementsOf } from './requirements';
 import type { Evaluation } from './types';
 
 /** The selected option, with its use case and assessment. */
-export interface Subject {
-  readonly use: NamedUse;
+export interface EvaluationSubject {
+  readonly use: NamedUseCase;
   readonly recommended: Recommendation;
   readonly selected: Recommendation;
   readonly option: Option;
@@ -31,11 +31,11 @@ export interface Subject {
 }
 
 /** Throws while the decision has no kind. */
-export function subjectOf(decision: Decision, code: Code): Subject {
+export function subjectOf(decision: Decision, code: Code): EvaluationSubject {
   const { situation, recommended } = decision;
-  const [known, selected] = [useOf(situation), selectedIn(decision)];
+  const [known, selected] = [useCaseOf(situation), selectedOptionOf(decision)];
   if (!known || !recommended || !selected) throw new Error('A decision without a kind has no evaluation.');
-  const use: NamedUse = { ...known, module: code.module, repo: code.repo };
+  const use: NamedUseCase = { ...known, module: code.module, repo: code.repo };
   const option = optionFor(kinds[use.kind], selected.option as OptionId, use.answers);
   return { use, recommended, selected, option, assessment: option.assessment(use) };
 }
@@ -79,7 +79,7 @@ export function evaluate(decision: Decision, code: Code, project: ProjectFacts):
     }),
     cluster: clusterOf(use, selected.option, option, project),
     plan: {
-      implementation: [...unwritten(code, assessment), ...selected.steps, ...assessment.migration],
+      implementation: [...manualModuleStep(code, assessment), ...selected.steps, ...assessment.migration],
       testing: [
         ...generatedTests(code).map(({ command, what }) => `Run ${command}. ${what}`),
         ...assessment.testing,
@@ -97,12 +97,12 @@ export function evaluate(decision: Decision, code: Code, project: ProjectFacts):
 }
 
 /** Explains how the option meets the requirement, its drawbacks, and how it compares with its rival. */
-function rationaleOf(use: NamedUse, decision: Decision, selected: Recommendation): readonly string[] {
+function rationaleOf(use: NamedUseCase, decision: Decision, selected: Recommendation): readonly string[] {
   const ranked = rank(kinds[use.kind], use.answers).find(({ option }) => option === selected.option);
   const { guarantee } = selected;
   const rival = rivalIn(decision);
   return [
-    `${againstNeed(use, guarantee)} ${guarantee.scope}`,
+    `${consistencyFitText(use, guarantee)} ${guarantee.scope}`,
     ...(ranked ? [ranked.reason, ...ranked.drawbacks.map((drawback) => `${ranked.ruledOut ? 'Ruled out' : 'Drawback'}: ${drawback}`)] : []),
     ...headroom(optionFor(kinds[use.kind], selected.option as OptionId, use.answers), use),
     ...(rival
@@ -114,24 +114,24 @@ function rationaleOf(use: NamedUse, decision: Decision, selected: Recommendation
 }
 
 /** Returns a sentence that compares the loads with the option's limits, or nothing if any limit is exceeded. */
-function headroom({ most = {}, connected }: Option, { answers }: NamedUse): readonly string[] {
-  const loads = (Object.keys(most) as NumberId[]).flatMap((id) => {
+function headroom({ most = {}, connected }: Option, { answers }: NamedUseCase): readonly string[] {
+  const loads = (Object.keys(most) as NumericQuestionId[]).flatMap((id) => {
     const [value, limit = 0] = [answers[id], most[id]?.[0]];
     return value === undefined
       ? []
       : [{ id, value, limit: id === 'nodes' && connected === 'trusted' ? Math.min(limit, fullMeshLimit) : limit }];
   });
   if (loads.length === 0 || loads.some(({ value, limit }) => value > limit)) return [];
-  const within = loads.map(({ id, value, limit }) => `${amountOf(id, value)} (up to about ${grouped.format(limit)})`);
+  const within = loads.map(({ id, value, limit }) => `${amountOf(id, value)} (up to about ${thousandsFormat.format(limit)})`);
   return [`The scale is within the limits that Netsplit assumes for it: ${within.join(', ')}.`];
 }
 
 /** Returns a "write it yourself" step if the assessment mentions a module that is not generated. */
-function unwritten({ files, module, none }: Code, assessment: Assessment): readonly string[] {
+function manualModuleStep({ files, module, none }: Code, assessment: Assessment): readonly string[] {
   if (files.length > 0 || none === undefined || !JSON.stringify(assessment).includes(module)) return [];
   return [`Write \`${module}\` yourself: the functions, limits and log messages in this evaluation describe what it must do.`];
 }
 
-function labelled(texts: Readonly<Record<string, string | undefined>>): readonly Labelled[] {
+function labelled(texts: Readonly<Record<string, string | undefined>>): readonly LabelledText[] {
   return Object.entries(texts).flatMap(([label, text]) => (text === undefined ? [] : [{ label, text }]));
 }

@@ -1,5 +1,5 @@
 /** Presents an option's CAP position as text and as a point on an axis, for the terminal, the design page and documents. */
-import { type Access, consistencyLevels, type Guarantee, type Recommendation } from '../decide/types';
+import { consistencyLevels, type Guarantee, type PartitionAccess, type Recommendation } from '../decide/types';
 
 /** Returns a label such as `CP, linearizable` or `Neither CP nor AP`. */
 export function capLabel({ cap, consistency }: Guarantee): string {
@@ -25,7 +25,7 @@ export function sidesOf({ guarantee, partition }: Recommendation): readonly (rea
 }
 
 /** Returns labels such as `Reads may be stale` and `Writes fail`. */
-export function accessText({ reads, writes }: Access): { readonly reads: string; readonly writes: string } {
+export function accessText({ reads, writes }: PartitionAccess): { readonly reads: string; readonly writes: string } {
   return {
     reads: { current: 'Reads are current', stale: 'Reads may be stale', fail: 'Reads fail' }[reads],
     writes: { accepted: 'Writes succeed', buffered: 'Writes are buffered', fail: 'Writes fail' }[writes],

@@ -20,7 +20,7 @@ export function generatedTests({ files }: Code): readonly { readonly command: st
 }
 
 /** Functions that a supervisor calls, and not the application. */
-const lifecycle = /^(?:start_link|child_spec|setup|init|terminate|handle_\w+)$/;
+const lifecycleFunctionPattern = /^(?:start_link|child_spec|setup|init|terminate|handle_\w+)$/;
 
 /** Lists an example call of each public function in the main module, under the first paragraph of its `@doc`. */
 export function operationsOf({ files: [main] }: Code): Listing | undefined {
@@ -33,7 +33,7 @@ export function operationsOf({ files: [main] }: Code): Listing | undefined {
   parts.slice(1).forEach((part, index) => {
     const name = /^[\w?!]+/.exec(part)?.[0] ?? '';
     const attributes = attributesAtEnd(parts[index] ?? '');
-    const isHidden = /^ {2}@(?:impl|doc false)/m.test(attributes) || lifecycle.test(name);
+    const isHidden = /^ {2}@(?:impl|doc false)/m.test(attributes) || lifecycleFunctionPattern.test(name);
     if (!isHidden && !seen.has(name))
       calls.set(name, `${summaryIn(attributes)}${module}.${name}(${parametersOf(part.slice(name.length))})`);
     seen.add(name);

@@ -2,7 +2,7 @@
 import type { Assessment } from '../decide/assessment';
 import type { Option } from '../decide/option';
 import type { Guarantee } from '../decide/types';
-import type { Labelled } from '../shared/labelled';
+import type { LabelledText } from '../shared/labelled';
 import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../shared/tools';
 import type { Quorum } from './types';
 
@@ -17,7 +17,7 @@ export function debuggingOf(
   { clocks, ignoresSkew, quorum, debugging }: Assessment,
   { majority = 0 }: Quorum,
   app: string,
-): readonly Labelled[] {
+): readonly LabelledText[] {
   const visible = '`Node.list([:this, :visible])`';
   const group = typeof quorum === 'string' ? '' : quorum.of;
   const tools: readonly (readonly [applies: boolean, label: string, text: string])[] = [

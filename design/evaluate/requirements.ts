@@ -1,20 +1,20 @@
 /** Describes the project's current state, and the requirements that follow from the answers. */
 import { packageOf } from '../../core/libraries/functions';
-import { capital } from '../../core/text/words';
+import { capitalize } from '../../core/text/words';
 import type { ProjectFacts } from '../code/types';
-import type { Use } from '../decide/assessment';
+import type { UseCase } from '../decide/assessment';
 import { kinds } from '../decide/kinds/index';
-import type { Need } from '../decide/option';
-import type { Sources } from '../decide/project';
-import { amountOf, answersOf, clauseOf, type NumberId, type QuestionId } from '../decide/questions';
+import type { ConsistencyNeed } from '../decide/option';
+import type { AnswerSources } from '../decide/project';
+import { amountOf, answersOf, clauseOf, type NumericQuestionId, type QuestionId } from '../decide/questions';
 import type { Situation } from '../decide/types';
-import type { Labelled } from '../shared/labelled';
+import type { LabelledText } from '../shared/labelled';
 
 /** The cluster size to assume if none was given. */
 export const assumedNodes = 3;
 
 /** The questions listed under "Scale", in addition to the node count. */
-export const loads: readonly NumberId[] = ['writesPerSecond', 'count', 'gigabytes'];
+export const loadQuestions: readonly NumericQuestionId[] = ['writesPerSecond', 'count', 'gigabytes'];
 
 /** Summarizes the project's database and clustering libraries. `module` is the module that the decision generates. */
 export function currentStateOf({ app, dependencies, database, defined }: ProjectFacts, module: string): string {
@@ -30,7 +30,7 @@ export function currentStateOf({ app, dependencies, database, defined }: Project
 }
 
 /** Returns the required consistency and its reason. The answers can override the kind's default. */
-export function needOf({ kind, answers }: Use): readonly [Need, string] {
+export function requiredConsistencyOf({ kind, answers }: UseCase): readonly [ConsistencyNeed, string] {
   const [usual, rule] = kinds[kind].requires;
   const { twice, offline } = answers;
   if (usual === 'None' || usual === 'Causal') return [usual, rule];
@@ -43,13 +43,13 @@ export function needOf({ kind, answers }: Use): readonly [Need, string] {
 }
 
 /** Consistency, availability, partition tolerance and scale, then the remaining answers. */
-export function requirementsOf(use: Use, situation: Situation, sources: Sources): readonly Labelled[] {
+export function requirementsOf(use: UseCase, situation: Situation, sources: AnswerSources): readonly LabelledText[] {
   const { answers } = use;
-  const [need, rule] = needOf(use);
+  const [need, rule] = requiredConsistencyOf(use);
   const given = answersOf(situation);
   const marked = (id: QuestionId, text: string): string => (given[id] === undefined ? `${text} (assumed)` : text);
   const size = amountOf('nodes', answers.nodes ?? assumedNodes);
-  const amounts = loads.flatMap((id) => {
+  const amounts = loadQuestions.flatMap((id) => {
     const value = answers[id];
     return value === undefined ? [] : [marked(id, amountOf(id, value))];
   });
@@ -73,10 +73,10 @@ export function requirementsOf(use: Use, situation: Situation, sources: Sources)
       text: (Object.keys(sources) as QuestionId[]).map((id) => `${clauseOf(id, answers[id])} (from ${sources[id]})`).join('; '),
     },
     { label: 'Assumed', text: clauses(false) },
-  ].flatMap(({ label, text }) => (text === '' ? [] : [{ label, text: capital(text).replace(/(?<!\.)$/, '.') }]));
+  ].flatMap(({ label, text }) => (text === '' ? [] : [{ label, text: capitalize(text).replace(/(?<!\.)$/, '.') }]));
 }
 
-function availabilityOf({ answers: { offline, twice, partition } }: Use, need: Need): string {
+function availabilityOf({ answers: { offline, twice, partition } }: UseCase, need: ConsistencyNeed): string {
   if (partition === 'refuse') return 'Sacrificed in a partition: a node that is cut off must refuse.';
   const wish = offline
     ? 'writes must work while disconnected'
@@ -91,7 +91,7 @@ function availabilityOf({ answers: { offline, twice, partition } }: Use, need: N
     : `Critical: ${wish}.`;
 }
 
-function toleranceOf({ answers: { nodes, regions, network } }: Use): string {
+function toleranceOf({ answers: { nodes, regions, network } }: UseCase): string {
   if (regions) return 'Must handle, also between regions.';
   if (nodes === 1) return 'Rare. One node cannot be split, but it can lose a service, and a rolling deploy runs two for a moment.';
   return network === 'none'

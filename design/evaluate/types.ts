@@ -1,7 +1,7 @@
 /** The full evaluation behind a decision. Types only: `evaluate.ts` fills them; the page, the documents and JSON show them. */
 import type { Assessment } from '../decide/assessment';
-import type { Considered, ConsistencyLevel } from '../decide/types';
-import type { Labelled } from '../shared/labelled';
+import type { ConsideredOption, ConsistencyLevel } from '../decide/types';
+import type { LabelledText } from '../shared/labelled';
 
 /** Texts are plain sentences with code in backticks. */
 export interface Evaluation {
@@ -9,7 +9,7 @@ export interface Evaluation {
   readonly option: string;
   /** A summary of the project's existing database and clustering libraries. */
   readonly currentState: string;
-  readonly requirements: readonly Labelled[];
+  readonly requirements: readonly LabelledText[];
   /** Every option that was considered, the best first, those that are ruled out last. */
   readonly options: readonly ComparedOption[];
   /** The reasons for the option, and its drawbacks. */
@@ -19,16 +19,16 @@ export interface Evaluation {
   /** The four levels, the strongest first. */
   readonly consistency: readonly ConsistencyModel[];
   /** Reads, writes, the state machine. */
-  readonly design: readonly Labelled[];
+  readonly design: readonly LabelledText[];
   readonly quorum: Quorum;
   readonly failures: Assessment['failures'];
   /** Strategy, split brain, detection, clocks. */
-  readonly partitionHandling: readonly Labelled[];
+  readonly partitionHandling: readonly LabelledText[];
   /** Setup, scale, discovery. */
-  readonly cluster: readonly Labelled[];
+  readonly cluster: readonly LabelledText[];
   readonly plan: Plan;
   readonly gotchas: readonly string[];
-  readonly debugging: readonly Labelled[];
+  readonly debugging: readonly LabelledText[];
   /** Settings, dependencies and children of the generated code. */
   readonly configuration: readonly Listing[];
   /** Calls of the generated module; absent where there is none. */
@@ -42,7 +42,7 @@ export interface Listing {
   readonly text: string;
 }
 
-export interface ComparedOption extends Considered, Pick<Assessment, 'pros' | 'cons'> {}
+export interface ComparedOption extends ConsideredOption, Pick<Assessment, 'pros' | 'cons'> {}
 
 export interface AlgorithmVerdict {
   readonly name: string;

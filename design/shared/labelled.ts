@@ -1,6 +1,6 @@
 /** A text with its label, as evaluations and investigations list them. Types only. */
 
-export interface Labelled {
+export interface LabelledText {
   readonly label: string;
   readonly text: string;
 }

@@ -18,7 +18,7 @@ export interface Section {
   readonly parent?: string;
 }
 
-export interface Upsert {
+export interface UpsertResult {
   /** The whole new text. */
   readonly text: string;
   /** The change as edits to the old text; at most one. */
@@ -35,7 +35,7 @@ export const knowledgeBases: readonly string[] = ['.claude/project-learnings.md'
  * Writes a section into a Markdown text. An intact section of the same id is replaced in place; everything else stays as it is, to the byte.
  * A section that was changed by hand or whose markers are damaged is left alone: the new one is put at the end, and a note says so.
  */
-export function upsert(text: string, section: Section): Upsert {
+export function upsert(text: string, section: Section): UpsertResult {
   const eol = lineEnding(text);
   const found = sectionsOf(text).filter((one) => one.id === section.id);
   const intact = found.filter((one) => one.intact);
@@ -52,7 +52,7 @@ export function upsert(text: string, section: Section): Upsert {
     const edits = [{ range, newText }];
     return { text: applyEdits(text, edits), edits, outcome: 'replaced', notes };
   }
-  const { at, lead } = placeFor(text, section, eol);
+  const { at, lead } = insertionPointFor(text, section, eol);
   const trail = at === text.length ? eol : `${eol}${eol}`;
   const edits = [{ range: { start: at, end: at }, newText: `${lead}${withHeading}${trail}` }];
   return { text: applyEdits(text, edits), edits, outcome: 'appended', notes };
@@ -71,7 +71,7 @@ export interface FoundSection {
 
 /** Finds all generated sections, intact or damaged, in document order. The range of an unpaired marker covers only its own line. */
 export function sectionsOf(text: string): readonly FoundSection[] {
-  const markers = [...text.matchAll(marker)].map((match) => ({
+  const markers = [...text.matchAll(markerPattern)].map((match) => ({
     kind: match[1] as 'begin' | 'end',
     id: match[2] as string,
     sum: match[3],
@@ -85,7 +85,7 @@ export function sectionsOf(text: string): readonly FoundSection[] {
     const next = markers[i + 1];
     if (at.kind === 'begin' && next?.kind === 'end' && next.id === at.id) {
       const content = text.slice(at.end, next.start);
-      found.push({ id: at.id, start: at.start, end: next.end, content, intact: at.sum === sumOf(content) });
+      found.push({ id: at.id, start: at.start, end: next.end, content, intact: at.sum === contentChecksum(content) });
       i++;
     } else {
       const content = at.kind === 'begin' ? text.slice(at.end, next?.start ?? text.length) : '';
@@ -96,11 +96,11 @@ export function sectionsOf(text: string): readonly FoundSection[] {
 }
 
 /** The comments that carry a decision's data: its given answers, and its option with the assumed answers. */
-type Embedded = 'answers' | 'decision';
+type EmbeddedDataLabel = 'answers' | 'decision';
 
 /** Parses the JSON of each `<!-- netsplit:LABEL … -->` comment. Skips invalid JSON. */
-export function embeddedIn(content: string, label: Embedded): readonly unknown[] {
-  return [...content.matchAll(embedded)].flatMap(([, found, json = '']) => {
+export function readEmbeddedData(content: string, label: EmbeddedDataLabel): readonly unknown[] {
+  return [...content.matchAll(embeddedDataPattern)].flatMap(([, found, json = '']) => {
     if (found !== label) return [];
     try {
       return [JSON.parse(json)];
@@ -110,8 +110,8 @@ export function embeddedIn(content: string, label: Embedded): readonly unknown[]
   });
 }
 
-/** The comment that embeds data in a section; readable by `embeddedIn`, invisible when rendered. */
-export function embed(label: Embedded, data: object): string {
+/** The comment that embeds data in a section; readable by `readEmbeddedData`, invisible when rendered. */
+export function embed(label: EmbeddedDataLabel, data: object): string {
   // Escape `--`, `<` and `>`, which could end the HTML comment. In JSON they occur only inside strings.
   const json = JSON.stringify(data)
     .replace(/-(?=-)|-$/g, '\\u002d')
@@ -124,12 +124,12 @@ export function embed(label: Embedded, data: object): string {
  * Renders a region that users may edit without invalidating the section's checksum. `earlier` is the section's current content. `given`
  * replaces generated text or the placeholder, and is appended below text that the user typed.
  */
-export function editable(given: string | undefined, placeholder: string, earlier = ''): string {
-  const [whole, sum, text = ''] = editablePart.exec(earlier) ?? [];
-  const typed = sum === sumOf(text) ? '' : text.replace(placeholder, '').trim();
+export function editableRegion(given: string | undefined, placeholder: string, earlier = ''): string {
+  const [whole, sum, text = ''] = editableRegionPattern.exec(earlier) ?? [];
+  const typed = sum === contentChecksum(text) ? '' : text.replace(placeholder, '').trim();
   if (whole && (!given || lettersOf(typed).includes(lettersOf(given)))) return whole;
   const own = given || placeholder;
-  return [`<!-- netsplit:editable sum=${sumOf(own)} -->`, typed, own, '<!-- /netsplit:editable -->'].filter(Boolean).join('\n\n');
+  return [`<!-- netsplit:editable sum=${contentChecksum(own)} -->`, typed, own, '<!-- /netsplit:editable -->'].filter(Boolean).join('\n\n');
 }
 
 /** An id made from a name: `Stock ledger` → `stock-ledger`; never empty. */
@@ -139,9 +139,10 @@ export function slug(name: string): string {
   return made === '' ? 'unnamed' : made;
 }
 
-const marker = /^<!-- netsplit:(begin|end) ([^\s>]+)(?: sum=([0-9a-f]{8}))? -->[ \t]*$/gm;
-const editablePart = /^<!-- netsplit:editable sum=([0-9a-f]{8}) -->((?:(?!^<!-- netsplit:)[\s\S])*?)^<!-- \/netsplit:editable -->/m;
-const embedded = /^<!-- netsplit:(answers|decision) (\{.*\}) -->/gm;
+const markerPattern = /^<!-- netsplit:(begin|end) ([^\s>]+)(?: sum=([0-9a-f]{8}))? -->[ \t]*$/gm;
+const editableRegionPattern =
+  /^<!-- netsplit:editable sum=([0-9a-f]{8}) -->((?:(?!^<!-- netsplit:)[\s\S])*?)^<!-- \/netsplit:editable -->/m;
+const embeddedDataPattern = /^<!-- netsplit:(answers|decision) (\{.*\}) -->/gm;
 
 function render(section: Section, eol: string): string {
   const body = section.body
@@ -151,13 +152,13 @@ function render(section: Section, eol: string): string {
     .replace(/^\n+/, '')
     .trimEnd();
   const content = `\n\n${body}\n\n`;
-  const lines = `<!-- netsplit:begin ${section.id} sum=${sumOf(content)} -->${content}<!-- netsplit:end ${section.id} -->`;
+  const lines = `<!-- netsplit:begin ${section.id} sum=${contentChecksum(content)} -->${content}<!-- netsplit:end ${section.id} -->`;
   return eol === '\n' ? lines : lines.replaceAll('\n', eol);
 }
 
 /** Checksums only the letters and digits outside the editable region, so that running a Markdown formatter does not count as an edit. */
-function sumOf(content: string): string {
-  return checksum(lettersOf(content.replace(editablePart, '')));
+function contentChecksum(content: string): string {
+  return checksum(lettersOf(content.replace(editableRegionPattern, '')));
 }
 
 /** The letters and digits of a text, which escaping and formatting leave alone. */
@@ -185,21 +186,21 @@ function notesOn(text: string, { id, heading }: Section, damaged: number, intact
     );
   }
   if (intact > 1) notes.push(`“${title}” (${id}) occurs ${intact} times. The last one was updated.`);
-  if (intact === 0 && damaged === 0 && new RegExp(`^${escaped(heading)}[ \\t]*$`, 'm').test(text)) {
+  if (intact === 0 && damaged === 0 && new RegExp(`^${escapeRegExp(heading)}[ \\t]*$`, 'm').test(text)) {
     notes.push(`A heading “${title}” without Netsplit’s markers was left unchanged.`);
   }
   return notes;
 }
 
-function escaped(text: string): string {
+function escapeRegExp(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }
 
 /**
  * Returns where to insert a new section (the end of its parent, or of the file), and the blank lines or parent heading to put before it.
  */
-function placeFor(text: string, { parent }: Section, eol: string): { readonly at: number; readonly lead: string } {
-  const inside = parent === undefined ? undefined : endUnder(text, parent);
+function insertionPointFor(text: string, { parent }: Section, eol: string): { readonly at: number; readonly lead: string } {
+  const inside = parent === undefined ? undefined : endOfHeadingSection(text, parent);
   if (inside !== undefined && inside < text.length) return { at: inside, lead: spaceAfter(text.slice(0, inside), eol) };
   const newParent = parent !== undefined && inside === undefined ? `${parent}${eol}${eol}` : '';
   return { at: text.length, lead: `${spaceAfter(text, eol)}${newParent}` };
@@ -215,7 +216,7 @@ function spaceAfter(before: string, eol: string): string {
  * Returns the offset of the next heading of the same or a higher level outside code blocks, or else the end of the text. Undefined if
  * `heading` is not found.
  */
-function endUnder(text: string, heading: string): number | undefined {
+function endOfHeadingSection(text: string, heading: string): number | undefined {
   const level = /^#+/.exec(heading)?.[0].length ?? 1;
   let fence: string | undefined;
   let inside = false;

@@ -31,10 +31,10 @@ export type Item = readonly [text: string, detail?: string];
 /** The variables that placeholders and conditions can refer to. */
 export type Facts = Readonly<Record<string, string | number | boolean>>;
 
-export const tag = /\{\{([a-z][\w -]*)\}\}/;
+export const placeholderPattern = /\{\{([a-z][\w -]*)\}\}/;
 export const itemPrefix = /^\*(?:If ([\w -]+)|Otherwise):\* /;
 export const conditionOf = ({ title }: Pick<Section, 'title'>): string | undefined => /^If ([\w -]+)$/.exec(title)?.[1];
-export const isName = (label: string): boolean => /^[a-z]/.test(label);
+export const isNamedTextLabel = (label: string): boolean => /^[a-z]/.test(label);
 
 /** Renders a section's fields for the given facts. A missing or malformed field throws an error with its file and line. */
 export class Prose<Label extends string> {
@@ -84,7 +84,7 @@ export class Prose<Label extends string> {
   }
 
   private field(label: string): Field {
-    const named = () => (isName(label) ? (this.document.fields[label] ?? this.shared.fields[label]) : undefined);
+    const named = () => (isNamedTextLabel(label) ? (this.document.fields[label] ?? this.shared.fields[label]) : undefined);
     return this.find(label) ?? named() ?? this.fail(label, 'is missing');
   }
 
@@ -103,7 +103,7 @@ export class Prose<Label extends string> {
       if (!applies) return [];
       const text = written.slice(prefix.length);
       if (detail !== undefined) return [[this.fill(text), this.fill(detail)]];
-      const [whole, name = ''] = tag.exec(text) ?? [];
+      const [whole, name = ''] = placeholderPattern.exec(text) ?? [];
       return whole === text && !(name in this.facts) ? this.items(name) : [[this.fill(text)]];
     });
   }
@@ -111,7 +111,7 @@ export class Prose<Label extends string> {
   private fill(text: string): string {
     const open: boolean[] = [];
     let filled = '';
-    for (const [index, piece] of piecesOf(text).entries()) {
+    for (const [index, piece] of splitAtPlaceholders(text).entries()) {
       if (index % 2 === 0) filled += open.includes(false) ? '' : piece;
       else if (piece.startsWith('if ')) open.push(this.holds(piece.slice(3)));
       else if (piece === 'else') open.push(!open.pop());
@@ -136,15 +136,15 @@ export class Prose<Label extends string> {
 }
 
 /** Memoizes a parser. Each decision reads every option's guarantee, so the same texts are parsed often. */
-function remembered<Parts>(parse: (text: string) => Parts): (text: string) => Parts {
+function memoize<Parts>(parse: (text: string) => Parts): (text: string) => Parts {
   const known = new Map<string, Parts>();
   return (text) => known.get(text) ?? (known.set(text, parse(text)).get(text) as Parts);
 }
 
-const piecesOf = remembered((text) => text.split(tag));
+const splitAtPlaceholders = memoize((text) => text.split(placeholderPattern));
 /** Returns the condition of an `If …` heading. Other headings get the empty condition, which is always false. */
-const conditionIn = remembered((title) => conditionOf({ title }) ?? '');
-const termsOf = remembered((condition) =>
+const conditionIn = memoize((title) => conditionOf({ title }) ?? '');
+const termsOf = memoize((condition) =>
   condition
     .split(' or ')
     .map((terms) => terms.split(' and ').map((term) => [term.replace(/^not /, ''), !term.startsWith('not ')] as const)),

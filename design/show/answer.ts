@@ -1,22 +1,22 @@
 /** Renders the one-screen summary of a decision as Markdown, as shown in the terminal. */
-import { bullets, codeSpan, fenced, joinLines, languageOf, numbered, proseMarkdown } from '../../core/text/markdown';
+import { bullets, codeSpan, fencedCodeLines, joinLines, languageOf, numberedList, proseMarkdown } from '../../core/text/markdown';
 import type { Code } from '../code/types';
 import { capChoiceText } from '../decide/cap-choice';
-import { isUndecided, mostAsked, rivalIn } from '../decide/decide';
+import { isUndecided, maxQuestionsAsked, rivalIn } from '../decide/decide';
 import { whyNot } from '../decide/shortlist';
-import type { Considered, Decision } from '../decide/types';
+import type { ConsideredOption, Decision } from '../decide/types';
 import { capLabel, sidesOf } from '../evaluate/guarantee';
 import { excerpt, shownCode } from './code';
 import type { Report } from './report';
 
-const mostWords = 500;
+const maxWords = 500;
 
 /** Renders the decision, its CAP position, partition behaviour, steps, risks and code. Shortens the lists to approach `maxWords`. */
 export function answerMarkdown(report: Report): string {
   if (report.verbatim !== undefined) return `${report.verbatim}\n`;
   const code = codeLines(report.code);
-  let text = nothingFitsMarkdown(report.decision) ?? written(report, code, mostAsked);
-  for (let most = mostAsked - 1; most > 0 && text.split(/\s+/).length > mostWords; most--) text = written(report, code, most);
+  let text = nothingFitsMarkdown(report.decision) ?? renderSummary(report, code, maxQuestionsAsked);
+  for (let most = maxQuestionsAsked - 1; most > 0 && text.split(/\s+/).length > maxWords; most--) text = renderSummary(report, code, most);
   const { kept = [] } = report.decision.situation;
   if (kept.length === 0) return text;
   return joinLines([text, `**${keptTitle}**: ${keptExplanation}`, '', ...bullets(kept.map(codeSpan))]);
@@ -32,8 +32,8 @@ export function nothingFitsMarkdown(decision: Decision): string | undefined {
   return joinLines([
     `**Decision**: ${recommended.sentence} ${nothingFitsText}`,
     '',
-    ...part(relaxTitle, bullets(nothingFits.relax.map((one) => `If ${one.condition}: ${scored(one)}`))),
-    ...part(obstaclesTitle, bullets(obstacles.map(proseMarkdown))),
+    ...titledBlock(relaxTitle, bullets(nothingFits.relax.map((one) => `If ${one.condition}: ${scoreLine(one)}`))),
+    ...titledBlock(obstaclesTitle, bullets(obstacles.map(proseMarkdown))),
     'To evaluate one of them anyway, give its id as `option`.',
     '',
   ]);
@@ -47,16 +47,16 @@ export const keptTitle = 'Kept from answers format 1';
 export const keptExplanation =
   'These answers have no exact equivalent today. The closest one was used where there is one, so check the decision against them.';
 
-function written({ decision, selected }: Report, code: readonly string[], most: number): string {
+function renderSummary({ decision, selected }: Report, code: readonly string[], most: number): string {
   const { sentence, guarantee, steps, watch } = selected;
   const { chosen, assumed, nothingFits } = decision;
   const rival = rivalIn(decision);
   return joinLines([
     `**Decision**: ${proseMarkdown(sentence)}`,
     '',
-    `**Score**: ${scored(selected)}`,
+    `**Score**: ${scoreLine(selected)}`,
     '',
-    ...(rival ? [`**${chosen ? 'Recommended instead' : 'Runner-up'}**: ${scored(rival)}`, ''] : []),
+    ...(rival ? [`**${chosen ? 'Recommended instead' : 'Runner-up'}**: ${scoreLine(rival)}`, ''] : []),
     ...whyNot(decision).flatMap(({ name, why }) => [`**Why not ${proseMarkdown(name)}**: ${proseMarkdown(why)}`, '']),
     ...(nothingFits ? ['**Not recommended**: no option fits these answers well.', ''] : []),
     `**CAP**: ${capLabel(guarantee)}. ${proseMarkdown(guarantee.scope)}`,
@@ -68,10 +68,13 @@ function written({ decision, selected }: Report, code: readonly string[], most: 
         `Normal latency: ${guarantee.latency}`,
       ].map(proseMarkdown),
     ),
-    ...part('In a partition', bullets(sidesOf(selected).map(([side, happens]) => `${side}: ${proseMarkdown(happens)}`))),
-    ...part('Steps', numbered(steps.map(proseMarkdown))),
-    ...part('What goes wrong', bullets(watch.slice(0, most).map(proseMarkdown))),
-    ...part('Assumed', bullets(assumed.slice(0, most).map(({ text, otherwise }) => `${proseMarkdown(text)} ${proseMarkdown(otherwise)}`))),
+    ...titledBlock('In a partition', bullets(sidesOf(selected).map(([side, happens]) => `${side}: ${proseMarkdown(happens)}`))),
+    ...titledBlock('Steps', numberedList(steps.map(proseMarkdown))),
+    ...titledBlock('What goes wrong', bullets(watch.slice(0, most).map(proseMarkdown))),
+    ...titledBlock(
+      'Assumed',
+      bullets(assumed.slice(0, most).map(({ text, otherwise }) => `${proseMarkdown(text)} ${proseMarkdown(otherwise)}`)),
+    ),
     ...code,
   ]);
 }
@@ -81,13 +84,13 @@ function codeLines(code: Code): readonly string[] {
   if (!shown) return [];
   if ('none' in shown) return [`**Code**: ${proseMarkdown(shown.none)}`, ''];
   const about = [shown.start, code.tested && proseMarkdown(code.tested.text)].filter((text) => text !== undefined);
-  return [[`**Code**: \`${shown.path}\`.`, ...about].join(' '), '', ...fenced(languageOf(shown.path), excerpt(shown.text))];
+  return [[`**Code**: \`${shown.path}\`.`, ...about].join(' '), '', ...fencedCodeLines(languageOf(shown.path), excerpt(shown.text))];
 }
 
-function part(title: string, lines: readonly string[]): readonly string[] {
+function titledBlock(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : [`**${title}**`, '', ...lines];
 }
 
-function scored({ name, score, why }: Pick<Considered, 'name' | 'score' | 'why'>): string {
+function scoreLine({ name, score, why }: Pick<ConsideredOption, 'name' | 'score' | 'why'>): string {
   return `${proseMarkdown(name)}, ${score} of 10. ${proseMarkdown(why)}`;
 }

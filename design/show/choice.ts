@@ -1,15 +1,15 @@
 /** Recovers the chosen option from a saved decision. Older records do not store it as data, so it is parsed from their text. */
-import { capital } from '../../core/text/words';
-import { optionFor, useOf } from '../decide/decide';
+import { capitalize } from '../../core/text/words';
+import { optionFor, useCaseOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import { options } from '../decide/options/index';
 import { answersOf, clauseOf, type QuestionId, questions } from '../decide/questions';
 import { isMapping, readSituation } from '../decide/situation';
 import type { Situation } from '../decide/types';
-import { embeddedIn, lettersOf } from '../shared/learnings';
+import { lettersOf, readEmbeddedData } from '../shared/learnings';
 
-export interface Choice {
+export interface SavedChoice {
   /** Undefined if nothing was chosen, or if the kind has no such option today. */
   readonly option: string | undefined;
   /** The Decision line as Markdown; undefined if nothing was chosen. */
@@ -26,8 +26,8 @@ export interface Choice {
 }
 
 /** Reads the record of one decision, whose answers are `situation`. */
-export function choiceIn(record: string, situation: Situation): Choice {
-  const stored = embeddedIn(record, 'decision').find(isMapping) ?? {};
+export function choiceIn(record: string, situation: Situation): SavedChoice {
+  const stored = readEmbeddedData(record, 'decision').find(isMapping) ?? {};
   const text = record.replace(/^<!-- netsplit:.*$/gm, '').trim();
   const paragraphs = text.split(/\n\s*\n/).map((paragraph) => paragraph.replace(/\s+/g, ' ').trim());
   const first = (pattern: RegExp) => paragraphs.map((paragraph) => pattern.exec(paragraph)?.[1]).find(Boolean);
@@ -53,26 +53,26 @@ export function choiceIn(record: string, situation: Situation): Choice {
 /** Returns the current defaults for the questions that a situation leaves unanswered. */
 export function assumptionsOf(situation: Situation): Situation {
   const given = answersOf(situation);
-  const open = Object.entries(useOf(situation)?.answers ?? {}).filter(([id]) => !(id in given));
+  const open = Object.entries(useCaseOf(situation)?.answers ?? {}).filter(([id]) => !(id in given));
   return Object.fromEntries(open.map(([id, value]) => [id, Array.isArray(value) && value.length === 0 ? ['none'] : value]));
 }
 
 /** Parses the assumptions of an older record from its sentences, such as `Duplicates do no harm. If …`. */
 function assumptionsIn(text: string, situation: Situation): Situation {
   const listed = (Object.keys(assumptionsOf(situation)) as QuestionId[]).flatMap((id) =>
-    questions[id].usual.filter(([value]) => text.includes(` ${capital(clauseOf(id, value))}. If `)).map(([value]) => [id, value]),
+    questions[id].usual.filter(([value]) => text.includes(` ${capitalize(clauseOf(id, value))}. If `)).map(([value]) => [id, value]),
   );
   return readSituation(Object.fromEntries(listed)).situation;
 }
 
-interface Offered {
+interface OptionIdentity {
   readonly id: OptionId;
   readonly sentence: string;
   readonly names: readonly string[];
 }
 
-function optionsOf(situation: Situation): readonly Offered[] {
-  const use = useOf(situation);
+function optionsOf(situation: Situation): readonly OptionIdentity[] {
+  const use = useCaseOf(situation);
   if (!use) return [];
   const kind = kinds[use.kind];
   return (Object.keys(kind.fits) as OptionId[]).map((id) => {
@@ -82,7 +82,7 @@ function optionsOf(situation: Situation): readonly Offered[] {
 }
 
 /** Identifies a saved option by its sentence, or else by its name, since sentences get reworded more often than names. */
-function optionIn(sentence: string, name: string | undefined, offered: readonly Offered[]): OptionId | undefined {
+function optionIn(sentence: string, name: string | undefined, offered: readonly OptionIdentity[]): OptionId | undefined {
   const worded = offered.filter((one) => lettersOf(sentence).startsWith(lettersOf(one.sentence)));
   if (worded.length === 1) return worded[0]?.id;
   // Answers format 1 wrote `NAME for CLASS. SUMMARY`.

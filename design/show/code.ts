@@ -1,5 +1,5 @@
 /** Selects the excerpt of generated code that is shown with a decision. */
-import { startText } from '../code/code';
+import { childrenToStartText } from '../code/code';
 import type { Code } from '../code/types';
 
 /** The one piece of code that is shown, or why there is none. */
@@ -12,13 +12,13 @@ export function shownCode(code: Code): ShownCode | undefined {
   if (!file) return none === undefined ? undefined : { none };
   return {
     path: file.path,
-    start: startText(code),
+    start: childrenToStartText(code),
     text: file.text.replace(/^ *@(?:module)?doc (?:"""[\s\S]*?^ *"""|"[^"\n]*"|false)\n+/gm, ''),
   };
 }
 
 /** The excerpt length that fits on one screen with the rest of the decision. */
-const mostLines = 14;
+const maxExcerptLines = 14;
 
 /** Shortens a module to its main functions (public first, as many as fit, at least one) and the attributes that they use. */
 export function excerpt(text: string): string {
@@ -34,6 +34,6 @@ export function excerpt(text: string): string {
   };
   // Include at least one function, not just a worker's `use Oban.Worker` options.
   let count = work.findIndex((part) => part.startsWith('  def')) + 1 || 1;
-  while (count < work.length && first(count + 1).split('\n').length <= mostLines) count++;
+  while (count < work.length && first(count + 1).split('\n').length <= maxExcerptLines) count++;
   return first(count);
 }

@@ -1,11 +1,20 @@
 /** A decision as a document, for a file, the knowledge base or a decision record. */
-import { joinLines, plain, proseMarkdown } from '../../core/text/markdown';
+import { escapeMarkdown, joinLines, proseMarkdown } from '../../core/text/markdown';
 import { isUndecided } from '../decide/decide';
 import type { Situation } from '../decide/types';
 import { embed, type Section, slug } from '../shared/learnings';
 import { nothingFitsMarkdown } from './answer';
 import { assumptionsOf } from './choice';
-import { essentials, operation, outcome, prosAndCons, recommendation, requirements, section, shortlistNames } from './evaluation';
+import {
+  coreSections,
+  operationsSections,
+  outcome,
+  prosAndCons,
+  recommendation,
+  requirements,
+  section,
+  shortlistNames,
+} from './evaluation';
 import { type Report, titleOf } from './report';
 
 /** The whole document. Its headings begin at `level`. */
@@ -19,8 +28,8 @@ export function documentMarkdown(report: Report, level = 2): string {
     ...context,
     ...section(level, 'Options considered', prosAndCons(report.evaluation, level + 1)),
     ...section(level, 'Recommendation', recommendation(report)),
-    ...essentials(report, level),
-    ...operation(report, level),
+    ...coreSections(report, level),
+    ...operationsSections(report, level),
   ]);
 }
 
@@ -46,12 +55,12 @@ function pageMarkdown(report: Report, level: number): string {
   return joinLines([
     ...head,
     ...section(level, 'Recommendation', recommendation(report)),
-    ...essentials(report, level),
+    ...coreSections(report, level),
     '<details>',
     '<summary>Full evaluation: options, failure modes, testing, monitoring, rollback and configuration</summary>',
     '',
     ...section(level, 'Options considered', prosAndCons(report.evaluation, level + 1)),
-    ...operation(report, level),
+    ...operationsSections(report, level),
     '</details>',
     '',
   ]);
@@ -61,7 +70,7 @@ function pageMarkdown(report: Report, level: number): string {
  * Embeds the decision's data as HTML comments. The selected option and the assumptions go in a second comment, because earlier releases
  * reject unknown keys among the answers.
  */
-function comments({ decision, selected, verbatim }: Report): string {
+function dataComments({ decision, selected, verbatim }: Report): string {
   const answers = embed('answers', { ...decision.situation, option: decision.chosen?.option });
   if (verbatim !== undefined || isUndecided(decision)) return answers;
   return `${answers}\n${embed('decision', { option: selected.option, assumed: assumptionsOf(decision.situation) })}`;
@@ -70,10 +79,10 @@ function comments({ decision, selected, verbatim }: Report): string {
 /** The section for the knowledge base. It carries its answers, option and assumptions, so that it reopens as the same decision. */
 export function decisionSection(first: Report, ...others: readonly Report[]): Section {
   const { situation } = first.decision;
-  const part = (report: Report) => `${comments(report)}\n\n${partMarkdown(report, 3, pageMarkdown)}`;
+  const part = (report: Report) => `${dataComments(report)}\n\n${partMarkdown(report, 3, pageMarkdown)}`;
   return {
     id: sectionIdOf(situation),
-    heading: `## Distributed design: ${plain(situation.design ?? titleOf(situation))}`,
+    heading: `## Distributed design: ${escapeMarkdown(situation.design ?? titleOf(situation))}`,
     body: [first, ...others].map(part).join('\n'),
   };
 }
@@ -87,7 +96,7 @@ export function sectionIdOf(situation: Situation): string {
 export function partMarkdown(report: Report, level: number, write: typeof pageMarkdown = documentMarkdown): string {
   const { situation } = report.decision;
   if (situation.design === undefined) return write(report, level);
-  return `${'#'.repeat(level)} ${plain(titleOf(situation))}\n\n${write(report, level + 1)}`;
+  return `${'#'.repeat(level)} ${escapeMarkdown(titleOf(situation))}\n\n${write(report, level + 1)}`;
 }
 
 /** Renders an architecture decision record in MADR format. The caller prefixes `fileName` with the record's number. */
@@ -95,7 +104,7 @@ export function decisionRecord(report: Report): { readonly fileName: string; rea
   const { decision, selected, evaluation } = report;
   const title = titleOf(decision.situation);
   const fileName = `${slug(title)}.md`;
-  if (report.verbatim !== undefined) return { fileName, text: `# ${plain(title)}\n\n${report.verbatim}\n` };
+  if (report.verbatim !== undefined) return { fileName, text: `# ${escapeMarkdown(title)}\n\n${report.verbatim}\n` };
   const nothingFits = nothingFitsMarkdown(decision);
   return {
     fileName,
@@ -105,7 +114,7 @@ export function decisionRecord(report: Report): { readonly fileName: string; rea
       ...(report.date === undefined ? [] : [`date: ${report.date}`]),
       '---',
       '',
-      `# ${plain(title)}: ${nothingFits ? 'nothing fits' : proseMarkdown(selected.name)}`,
+      `# ${escapeMarkdown(title)}: ${nothingFits ? 'nothing fits' : proseMarkdown(selected.name)}`,
       '',
       ...section(2, 'Context and Problem Statement', [
         'How should this replicate, and what happens to it when the network splits?',
@@ -117,7 +126,7 @@ export function decisionRecord(report: Report): { readonly fileName: string; rea
       ...section(2, 'Considered Options', shortlistNames(evaluation)),
       ...section(2, 'Decision Outcome', nothingFits ? [nothingFits] : [...outcome(report), ...recommendation(report)]),
       ...section(2, 'Pros and Cons of the Options', prosAndCons(evaluation, 3)),
-      ...section(2, 'More Information', nothingFits ? [] : [...essentials(report, 3), ...operation(report, 3)]),
+      ...section(2, 'More Information', nothingFits ? [] : [...coreSections(report, 3), ...operationsSections(report, 3)]),
     ]),
   };
 }

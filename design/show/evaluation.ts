@@ -1,15 +1,15 @@
 /** The parts of a saved decision as Markdown, each fact once. The page and JSON have the whole evaluation. */
 import { ignoreFilter } from '../../core/text/ignore-filter';
-import { bullets, codeSpan, fenced, languageOf, links, numbered, proseMarkdown } from '../../core/text/markdown';
+import { bullets, codeSpan, fencedCodeLines, languageOf, links, numberedList, proseMarkdown } from '../../core/text/markdown';
 import { capChoiceText } from '../decide/cap-choice';
-import { fits, mostAsked, rivalIn } from '../decide/decide';
-import { briefOf } from '../evaluate/brief';
-import { againstNeed } from '../evaluate/consistency';
+import { isGoodFit, maxQuestionsAsked, rivalIn } from '../decide/decide';
+import { evaluationSummaryOf } from '../evaluate/brief';
+import { consistencyFitText } from '../evaluate/consistency';
 import { subjectOf } from '../evaluate/evaluate';
 import { capLabel, sidesOf } from '../evaluate/guarantee';
-import { loads } from '../evaluate/requirements';
+import { loadQuestions } from '../evaluate/requirements';
 import type { ComparedOption, Evaluation, Listing } from '../evaluate/types';
-import type { Labelled } from '../shared/labelled';
+import type { LabelledText } from '../shared/labelled';
 import { keptExplanation, keptTitle } from './answer';
 import type { Report } from './report';
 
@@ -20,15 +20,15 @@ export function section(level: number, title: string, lines: Lines): Lines {
   return lines.length === 0 ? [] : [`${'#'.repeat(level)} ${title}`, '', ...lines];
 }
 
-function sentences(items: Lines): Lines {
+function proseBullets(items: Lines): Lines {
   return bullets(items.map(proseMarkdown));
 }
 
-function facts(items: readonly Labelled[]): Lines {
+function labelledBullets(items: readonly LabelledText[]): Lines {
   return bullets(items.map(({ label, text }) => `**${proseMarkdown(label)}**: ${proseMarkdown(text)}`));
 }
 
-function without(labels: Lines, items: readonly Labelled[]): readonly Labelled[] {
+function withoutLabels(labels: Lines, items: readonly LabelledText[]): readonly LabelledText[] {
   return items.filter(({ label }) => !labels.includes(label));
 }
 
@@ -41,19 +41,19 @@ export function outcome({ decision: { chosen, recommended, nothingFits }, select
   return [`**Decision**: ${proseMarkdown(selected.sentence)}`, '', ...instead];
 }
 
-const inScale: Lines = ['nodes', ...loads];
+const scaleQuestions: Lines = ['nodes', ...loadQuestions];
 
 /** Renders the requirements, with only those assumptions that could change the decision. */
 export function requirements({ decision: { assumed, situation, capChoice }, evaluation }: Report): Lines {
   const { kept = [] } = situation;
   return [
-    ...facts([
-      ...without(['Use case', 'Assumed'], evaluation.requirements),
+    ...labelledBullets([
+      ...withoutLabels(['Use case', 'Assumed'], evaluation.requirements),
       ...(capChoice ? [{ label: 'CAP choice', text: capChoiceText(capChoice) }] : []),
       ...assumed
-        .slice(0, mostAsked)
+        .slice(0, maxQuestionsAsked)
         .map(({ question, text, otherwise }) =>
-          inScale.includes(question)
+          scaleQuestions.includes(question)
             ? { label: 'Beyond its range, for example', text: otherwise }
             : { label: 'Assumed', text: `${text} ${otherwise}` },
         ),
@@ -65,11 +65,11 @@ export function requirements({ decision: { assumed, situation, capChoice }, eval
 /** The best two options if they fit, the selected one, and Raft and the CRDT. */
 function shortlist({ options, option, algorithms }: Evaluation): readonly ComparedOption[] {
   const named = [option, ...algorithms.slice(0, 2).map((algorithm) => algorithm.option)];
-  return options.filter((one, index) => (index < 2 && fits(one)) || named.includes(one.option));
+  return options.filter((one, index) => (index < 2 && isGoodFit(one)) || named.includes(one.option));
 }
 
 export function shortlistNames(evaluation: Evaluation): Lines {
-  return sentences(shortlist(evaluation).map(({ name }) => name));
+  return proseBullets(shortlist(evaluation).map(({ name }) => name));
 }
 
 export function prosAndCons(evaluation: Evaluation, level: number): Lines {
@@ -84,13 +84,17 @@ export function prosAndCons(evaluation: Evaluation, level: number): Lines {
       section(
         level,
         `${proseMarkdown(one.name)} (${capLabel(one.guarantee)})`,
-        sentences([`Fit score: ${fitOf(one)}. ${one.why}`, `Pro: ${newTo(one.why, one.pros)}`, `Con: ${newTo(one.why, one.cons)}`]),
+        proseBullets([
+          `Fit score: ${fitOf(one)}. ${one.why}`,
+          `Pro: ${firstNonRedundant(one.why, one.pros)}`,
+          `Con: ${firstNonRedundant(one.why, one.cons)}`,
+        ]),
       ),
     ),
     ...section(
       level,
       'Others',
-      facts([
+      labelledBullets([
         ...others.map((one) => ({ label: one.name, text: `${fitOf(one)}. ${one.why}` })),
         ...unlisted.map(({ name, verdict }) => ({ label: name, text: verdict })),
       ]),
@@ -99,7 +103,7 @@ export function prosAndCons(evaluation: Evaluation, level: number): Lines {
 }
 
 /** The first text that does not restate `said`, as judged by the words that they share. */
-function newTo(said: string, texts: Lines): string | undefined {
+function firstNonRedundant(said: string, texts: Lines): string | undefined {
   const stems = (text: string) => new Set(text.toLowerCase().match(/\b(?!the|and|for|with|that|node)[a-z]{3,5}/g));
   const known = stems(said);
   return texts.find((text) => [...stems(text)].filter((stem) => known.has(stem)).length < 3) ?? texts[0];
@@ -113,50 +117,57 @@ export function recommendation({ decision, selected, code }: Report): Lines {
       : 'Recommended';
   const rival = decision.chosen ? undefined : rivalIn(decision);
   const margin = rival ? `, at ${selected.score} against ${rival.score} for ${proseMarkdown(rival.name)}` : '';
-  return [`${lead}: **${proseMarkdown(selected.name)}**${margin}. ${againstNeed(subjectOf(decision, code).use, selected.guarantee)}`, ''];
+  return [
+    `${lead}: **${proseMarkdown(selected.name)}**${margin}. ${consistencyFitText(subjectOf(decision, code).use, selected.guarantee)}`,
+    '',
+  ];
 }
 
 /** Matches a text that is only a node count, which the requirements already show. */
-const isOnlySize = /^[\d,]+ nodes?\.$/;
+const nodeCountPattern = /^[\d,]+ nodes?\.$/;
 
 /** Renders the sections on partition handling and implementation. */
-export function essentials({ selected, evaluation: { partitionHandling, plan } }: Report, level: number): Lines {
+export function coreSections({ selected, evaluation: { partitionHandling, plan } }: Report, level: number): Lines {
   return [
-    ...section(level, 'Network partition handling', facts([...partition(selected), ...without(['Strategy', 'Clocks'], partitionHandling)])),
-    ...section(level, 'Implementation', numbered(plan.implementation.map(proseMarkdown))),
+    ...section(
+      level,
+      'Network partition handling',
+      labelledBullets([...partition(selected), ...withoutLabels(['Strategy', 'Clocks'], partitionHandling)]),
+    ),
+    ...section(level, 'Implementation', numberedList(plan.implementation.map(proseMarkdown))),
   ];
 }
 
 /** How the design works, what it survives, and how to run it. */
-export function operation({ decision, code, evaluation }: Report, level: number): Lines {
+export function operationsSections({ decision, code, evaluation }: Report, level: number): Lines {
   const subject = subjectOf(decision, code);
-  const brief = briefOf(subject, code);
+  const brief = evaluationSummaryOf(subject, code);
   const { design, quorum, cluster, plan, configuration, operations } = evaluation;
   const failures = subject.assessment.failures.slice(0, 3).map(({ when, result }) => ({ label: when, text: result }));
   const signals = plan.monitoring.slice(0, 2).map(({ signal, alert }) => `${proseMarkdown(signal)}. **Alert**: ${proseMarkdown(alert)}`);
   return [
-    ...section(level, 'Consistency', facts(brief.consistency)),
-    ...section(level, 'Quorum and failure modes', facts([{ label: 'Quorum', text: quorum.text }, ...design, ...failures])),
-    ...section(level, 'Cluster configuration', facts(cluster.filter(({ text }) => !isOnlySize.test(text)))),
-    ...section(level, 'Testing', sentences(brief.testing)),
+    ...section(level, 'Consistency', labelledBullets(brief.consistency)),
+    ...section(level, 'Quorum and failure modes', labelledBullets([{ label: 'Quorum', text: quorum.text }, ...design, ...failures])),
+    ...section(level, 'Cluster configuration', labelledBullets(cluster.filter(({ text }) => !nodeCountPattern.test(text)))),
+    ...section(level, 'Testing', proseBullets(brief.testing)),
     ...section(level, 'Monitoring', bullets(signals)),
-    ...section(level, 'Rollback', numbered(plan.rollback.map(proseMarkdown))),
+    ...section(level, 'Rollback', numberedList(plan.rollback.map(proseMarkdown))),
     ...section(level, 'Configuration', [
       ...settings(configuration).flatMap(listing),
-      ...sentences(code.notes.filter((note) => !note.includes(ignoreFilter))),
+      ...proseBullets(code.notes.filter((note) => !note.includes(ignoreFilter))),
     ]),
     ...section(level, 'Common operations', [
       ...(operations ? listing(operations) : []),
       ...[code.none ?? code.tested?.text].flatMap((text) => (text === undefined ? [] : [proseMarkdown(text), ''])),
     ]),
-    ...section(level, 'Gotchas', sentences(brief.gotchas)),
-    ...section(level, 'Debugging', sentences(brief.debugging)),
+    ...section(level, 'Gotchas', proseBullets(brief.gotchas)),
+    ...section(level, 'Debugging', proseBullets(brief.debugging)),
     ...section(level, 'References', links(evaluation.references)),
   ];
 }
 
 /** Describes each side of a partition or, if both behave alike, the partition's cost. */
-function partition(selected: Report['selected']): readonly Labelled[] {
+function partition(selected: Report['selected']): readonly LabelledText[] {
   const { guarantee } = selected;
   const sides = sidesOf(selected).map(([label, text]) => ({ label, text }));
   const isAlike = selected.partition.majority === selected.partition.minority;
@@ -179,5 +190,5 @@ function settings(all: readonly Listing[]): readonly Listing[] {
 }
 
 function listing({ path, text }: Listing): Lines {
-  return [`\`${path}\`:`, '', ...fenced(languageOf(path), text)];
+  return [`\`${path}\`:`, '', ...fencedCodeLines(languageOf(path), text)];
 }

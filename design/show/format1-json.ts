@@ -1,10 +1,10 @@
 /** Builds the JSON output for format 1 answers: the legacy fields, plus the complete current reports under `decisions`. */
 import { fullMeshLimit } from '../../core/libraries/erlang';
-import { decide, selectedIn } from '../decide/decide';
+import { decide, selectedOptionOf } from '../decide/decide';
 import { contradictionsIn } from '../decide/format1/contradictions';
 import type { Format1 } from '../decide/format1/read';
 import { allQuestions, answerText } from '../decide/situation';
-import type { Considered, Situation } from '../decide/types';
+import type { ConsideredOption, Situation } from '../decide/types';
 import { capLabel } from '../evaluate/guarantee';
 import { type Report, reportJson, titleOf } from './report';
 
@@ -34,7 +34,7 @@ export function format1Json(design: Format1, reports: readonly Report[]): object
 
 function clusterJson({ nodes, network, regions }: Situation): object {
   const decision = decide({ kind: 'cluster', nodes, network, regions });
-  const selected = selectedIn(decision);
+  const selected = selectedOptionOf(decision);
   const partisan = network === 'open' ? 'untrusted' : regions === true ? 'regions' : 'hyparview';
   const topologyOf = (option = ''): string =>
     ({ libcluster: 'full-mesh', partisan, ...(regions === true && { 'separate-clusters': 'regions' }) })[option] ?? option;
@@ -109,6 +109,6 @@ function classJson({ decision, selected, evaluation, code }: Report): object {
   };
 }
 
-function rankedJson({ option, name, guarantee, score, why, ruledOut }: Considered): object {
+function rankedJson({ option, name, guarantee, score, why, ruledOut }: ConsideredOption): object {
   return { option, name, cap: guarantee.cap, fit: score, why, vetoes: ruledOut ? [{ reason: why }] : [] };
 }

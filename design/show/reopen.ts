@@ -1,20 +1,20 @@
 /** Reopens a saved decision with its original option, and compares it with the current recommendation. */
-import { enumerated } from '../../core/text/words';
+import { joinWithAnd } from '../../core/text/words';
 import type { ProjectFacts } from '../code/types';
-import { decide, selectedIn } from '../decide/decide';
+import { decide, selectedOptionOf } from '../decide/decide';
 import { situationOf } from '../decide/project';
 import { answersOf, clauseOf, type QuestionId } from '../decide/questions';
 import type { Decision, Situation } from '../decide/types';
-import { assumptionsOf, type Choice } from './choice';
+import { assumptionsOf, type SavedChoice } from './choice';
 import { type Report, reportOf, titleOf } from './report';
 
-export interface Reopened extends Report {
+export interface ReopenedReport extends Report {
   /** Explains how the current recommendation differs from the saved decision. Undefined if they agree. */
   readonly notice?: string | undefined;
 }
 
 /** `situation` has the saved answers, with any that the user has changed. An `option` in it takes the place of the saved one. */
-export function reopen(situation: Situation, choice: Choice | undefined, project: ProjectFacts): Reopened {
+export function reopen(situation: Situation, choice: SavedChoice | undefined, project: ProjectFacts): ReopenedReport {
   const today = decide(situation, situationOf(project));
   if (!choice) return reportOf(today, project);
   const usual = assumptionsOf(today.situation);
@@ -37,7 +37,7 @@ export function reopen(situation: Situation, choice: Choice | undefined, project
   const restored = Object.fromEntries(changed.map((id) => [id, choice.assumed[id]]));
   const report = withHistory(reportOf(decide({ ...picked.situation, ...restored }), project), choice);
   if (!picked.chosen) return report;
-  const clauses = (values: Situation) => enumerated(changed.map((id) => clauseOf(id, answersOf(values)[id])));
+  const clauses = (values: Situation) => joinWithAnd(changed.map((id) => clauseOf(id, answersOf(values)[id])));
   const sentences = [
     `${title} was saved as “${report.selected.name}”. Today’s advice differs: ${advice}.`,
     ...(changed.length > 0 ? [`The decision assumes that ${clauses(restored)}; today’s default is that ${clauses(usual)}.`] : []),
@@ -47,11 +47,11 @@ export function reopen(situation: Situation, choice: Choice | undefined, project
 }
 
 /** Carries over the saved decision's date, its `replaces` line and its description of the project's earlier state. */
-export function withHistory(report: Report, { date, state, replaces }: Choice): Report {
+export function withHistory(report: Report, { date, state, replaces }: SavedChoice): Report {
   return { ...report, date, replaces, evaluation: { ...report.evaluation, ...(state !== undefined && { currentState: state }) } };
 }
 
 function objectionIn(decision: Decision, lead: string): readonly string[] {
-  const selected = [decision.recommended, ...decision.others].find((one) => one?.option === selectedIn(decision)?.option);
+  const selected = [decision.recommended, ...decision.others].find((one) => one?.option === selectedOptionOf(decision)?.option);
   return selected?.ruledOut ? [`${lead}: ${selected.why}`] : [];
 }

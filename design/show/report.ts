@@ -1,10 +1,10 @@
 /** Combines a decision with its generated code and evaluation, for display and saving. */
 
-import { capital } from '../../core/text/words';
+import { capitalize } from '../../core/text/words';
 import { codeFor } from '../code/code';
 import { withStepsFor } from '../code/steps';
 import type { Code, ProjectFacts } from '../code/types';
-import { isUndecided, kindQuestion, optionFor, selectedIn, useOf } from '../decide/decide';
+import { isUndecided, kindQuestion, optionFor, selectedOptionOf, useCaseOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import type { Decision, Recommendation, Situation } from '../decide/types';
@@ -30,9 +30,9 @@ export interface Report {
 
 /** Throws while the decision has no kind. */
 export function reportOf(decided: Decision, project: ProjectFacts): Report {
-  const [option, use] = [selectedIn(decided), useOf(decided.situation)];
+  const [option, use] = [selectedOptionOf(decided), useCaseOf(decided.situation)];
   if (!option || !use) throw new Error('Choose what to design first.');
-  const code = offeredCode(decided, project);
+  const code = codeForSelection(decided, project);
   const selected = withStepsFor(code, use.kind, option);
   const decision = { ...decided, ...(decided.chosen ? { chosen: selected } : { recommended: selected }) };
   const date = project.now === undefined ? undefined : new Date(project.now).toISOString().slice(0, 10);
@@ -40,13 +40,13 @@ export function reportOf(decided: Decision, project: ProjectFacts): Report {
 }
 
 /** Generates the selected option's code, with a note on any work left to the user. Has no files if nothing fits and nothing was picked. */
-export function offeredCode(decision: Decision, project: ProjectFacts): Code {
+export function codeForSelection(decision: Decision, project: ProjectFacts): Code {
   const { situation } = decision;
   if (isUndecided(decision)) {
     const none = 'Nothing fits these answers. Relax a requirement, or pick an option.';
     return { ...codeFor({ situation, others: [], assumed: [] }, project), none };
   }
-  const [code, use, selected] = [codeFor(decision, project), useOf(situation), selectedIn(decision)];
+  const [code, use, selected] = [codeFor(decision, project), useCaseOf(situation), selectedOptionOf(decision)];
   const unwritten = use && selected && optionFor(kinds[use.kind], selected.option as OptionId, use.answers).unwritten;
   return unwritten && code.files.length > 0 ? { ...code, notes: [unwritten, ...code.notes] } : code;
 }
@@ -54,7 +54,7 @@ export function offeredCode(decision: Decision, project: ProjectFacts): Code {
 /** Returns the document title: the design's name, or else the kind's label. */
 export function titleOf({ name, kind }: Situation): string {
   const title = name ?? kindQuestion.choices?.find(({ id }) => id === kind)?.text ?? 'Undecided';
-  return capital(title);
+  return capitalize(title);
 }
 
 /** A report as `--format json` prints it. */

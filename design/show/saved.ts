@@ -1,32 +1,32 @@
 /** The decisions in a knowledge base: reading them back, and saving one that shares its section with others. */
 
-import { plain } from '../../core/text/markdown';
+import { escapeMarkdown } from '../../core/text/markdown';
 import type { ProjectFacts } from '../code/types';
-import { type ReadAnswers, readAnswers } from '../decide/answers';
+import { type ParsedAnswers, readAnswers } from '../decide/answers';
 import { isUndecided } from '../decide/decide';
 import { restore } from '../decide/format1/migrate';
 import type { Situation } from '../decide/types';
-import { embeddedIn, type FoundSection, type Section, sectionsOf } from '../shared/learnings';
-import { type Choice, choiceIn } from './choice';
+import { type FoundSection, readEmbeddedData, type Section, sectionsOf } from '../shared/learnings';
+import { choiceIn, type SavedChoice } from './choice';
 import { decisionSection, sectionIdOf } from './document';
 import { reopen, withHistory } from './reopen';
 import { type Report, titleOf } from './report';
 
-export interface SavedDecision extends ReadAnswers {
+export interface SavedDecision extends ParsedAnswers {
   readonly id: string;
   /** One for each of `situations`. */
-  readonly choices: readonly Choice[];
+  readonly choices: readonly SavedChoice[];
 }
 
 /** Returns one decision per id. Among duplicate sections it reads the last intact one, which saving updates, or else the last. */
 export function savedDecisions(text: string): readonly SavedDecision[] {
   const sections = new Map<string, FoundSection>();
   for (const one of sectionsOf(text.replace(/\r\n?/g, '\n')))
-    if (embeddedIn(one.content, 'answers').length > 0 && (one.intact || !sections.get(one.id)?.intact)) sections.set(one.id, one);
+    if (readEmbeddedData(one.content, 'answers').length > 0 && (one.intact || !sections.get(one.id)?.intact)) sections.set(one.id, one);
   return [...sections.values()].map(({ id, content }) => {
     const read = content
       .split(/^(?=<!-- netsplit:answers )/m)
-      .flatMap((record) => embeddedIn(record, 'answers').map((answers) => ({ record, ...readAnswers(answers) })));
+      .flatMap((record) => readEmbeddedData(record, 'answers').map((answers) => ({ record, ...readAnswers(answers) })));
     const situations = read.flatMap((one) => one.situations);
     const choices = read.flatMap((one) =>
       one.situations.map((situation) => choiceIn(recordOf(situation, one.record, one.design !== undefined), situation)),
@@ -39,23 +39,23 @@ export function savedDecisions(text: string): readonly SavedDecision[] {
 /** The text about one part of a design, without its heading. Answers format 1 has all parts below one comment. */
 function recordOf({ kind, name = '', design }: Situation, text: string, isFormat1: boolean): string {
   if (!isFormat1) return design === undefined ? text : text.replace(/^### .*/m, '');
-  const starts = kind === 'cluster' ? '### Cluster configuration' : `### ${plain(name)}: `;
+  const starts = kind === 'cluster' ? '### Cluster configuration' : `### ${escapeMarkdown(name)}: `;
   const part = text.split(/^(?=### )/m).find((one) => one.startsWith(starts));
-  const line = text.split('\n').find((one) => one.startsWith('**Decision**') && one.includes(` for ${plain(name)}. `));
+  const line = text.split('\n').find((one) => one.startsWith('**Decision**') && one.includes(` for ${escapeMarkdown(name)}. `));
   return part?.replace(/.*/, '') ?? line ?? '';
 }
 
-export interface Saving {
+export interface SavePlan {
   readonly section: Section;
   /** The Decision lines that saving replaces or removes. Callers must show them to the user. */
   readonly replaced: readonly string[];
 }
 
 /** Saves one decision into the knowledge base `text`. The other parts of a design under the same id stay what they are. */
-export function savingOne(report: Report, text: string, project: ProjectFacts): Saving {
+export function planSaveOne(report: Report, text: string, project: ProjectFacts): SavePlan {
   const { situation } = report.decision;
   const saved = savedFor(report, text);
-  if (!saved?.design) return savingAll([report], text);
+  if (!saved?.design) return planSaveAll([report], text);
   // A new decision that happens to have the name of the design joins it.
   const own = { ...report, decision: { ...report.decision, situation: { ...situation, design: saved.design.name } } };
   const at = indexIn(saved, situation);
@@ -64,11 +64,11 @@ export function savingOne(report: Report, text: string, project: ProjectFacts): 
     return part.kind === undefined ? [] : [reopen(part, saved.choices[index], project)];
   });
   const [first = own, ...others] = at < 0 ? [...reports, own] : reports;
-  return savingAll([first, ...others], text);
+  return planSaveAll([first, ...others], text);
 }
 
 /** Builds a section from these decisions alone, replacing any other parts saved under its id. */
-export function savingAll(reports: readonly [Report, ...Report[]], text: string): Saving {
+export function planSaveAll(reports: readonly [Report, ...Report[]], text: string): SavePlan {
   const saved = savedFor(reports[0], text);
   const replaced = new Set(saved?.choices);
   const continued = (report: Report): Report => {

@@ -3,16 +3,16 @@
 import { seconds } from '../../core/text/words';
 import { describeOffset, listOf } from './describe';
 import { describeCuts, frameAt } from './links';
-import type { Ask, Hold, NodeName, Operation, Trace } from './types';
+import type { ClientCommand, Hold, NodeName, Operation, Trace } from './types';
 
-export interface Finding {
+export interface CheckResult {
   /** The violation in one sentence. Absent if the guarantee held. */
   readonly failure?: string;
   /** The evidence from the run. */
   readonly facts: string;
 }
 
-export type Check = (trace: Trace) => Finding;
+export type Check = (trace: Trace) => CheckResult;
 
 /** Checks mutual exclusion. `had` completes a sentence about a holder, such as `bought the last socks`. */
 export function checkExclusive(had: (key: string) => string): Check {
@@ -34,7 +34,7 @@ export function checkExclusive(had: (key: string) => string): Check {
     });
     return {
       failure: `${listOf(first.holders)} ${first.holders.length === 2 ? 'both' : 'all'} ${had(first.key)}.`,
-      facts: sentences(...facts.slice(0, 1), describeFaults(trace, first.from), ...facts.slice(1)),
+      facts: joinSentences(...facts.slice(0, 1), describeFaults(trace, first.from), ...facts.slice(1)),
     };
   };
 }
@@ -43,43 +43,45 @@ function describeOwners(trace: Trace, key: string, had: string): string {
   const holds = trace.holds.filter((hold) => hold.key === key);
   const [hold] = holds;
   if (holds.length > 1) return `${listOf(holds.map((one) => describeHold(trace, one)))} ${had} one after the other.`;
-  const stored = copies(trace).find(({ data }) => data[key] !== undefined)?.data[key];
+  const stored = finalReplicas(trace).find(({ data }) => data[key] !== undefined)?.data[key];
   const holder = hold?.holder ?? stored;
   const requests = trace.operations.filter(({ request }) => request.key === key && request.value === holder);
   const unanswered = requests.some(({ outcome }) => outcome === 'yes') ? undefined : requests.find(({ uncertain }) => uncertain);
-  if (unanswered) return `Only ${holder} ${had}: the request (${place(unanswered)}) got no answer, but was applied.`;
+  if (unanswered) return `Only ${holder} ${had}: the request (${nodeAndTime(unanswered)}) got no answer, but was applied.`;
   return hold ? `Only ${describeHold(trace, hold)} ${had}.` : `Nobody ${had}.`;
 }
 
 /** Formats a holder as `Bob (n5, 4.5 s)` or, for a node, `n5 (4.5 s)`. */
 function describeHold({ operations }: Trace, { key, holder, from }: Hold): string {
   const asked = operations.filter(({ request }) => request.key === key && request.value === holder && request.at <= from).at(-1);
-  return `${holder} (${asked && !isNode(holder) ? place(asked) : seconds(from)})`;
+  return `${holder} (${asked && !isNode(holder) ? nodeAndTime(asked) : seconds(from)})`;
 }
 
 /** Checks that every replica has every confirmed item. With `transient`, an item may vanish if the node that accepted it crashes. */
 export function checkCollection(transient = false): Check {
   return (trace) => {
-    const nodes = copies(trace);
+    const nodes = finalReplicas(trace);
     const crashedSince = ({ request }: Operation): boolean =>
       trace.frames.some((frame) => frame.at >= request.at && frame.nodes.some(({ name, up }) => name === request.node && !up));
-    const writes = confirmed(trace, 'put').filter((write) => !(transient && crashedSince(write)));
+    const writes = confirmedOperations(trace, 'put').filter((write) => !(transient && crashedSince(write)));
     const missing = writes.flatMap((write) => {
       const without = nodes.filter(({ data }) => data[write.request.key] === undefined);
       return without.length === 0 ? [] : [{ write, where: without.length === nodes.length ? 'everywhere' : `on ${namesOf(without)}` }];
     });
     const [first] = missing;
     if (first === undefined) {
-      const items = writes.slice(-4).map((write) => `${quoted(write.request.key)} (${place(write)})`);
+      const items = writes.slice(-4).map((write) => `${quoted(write.request.key)} (${nodeAndTime(write)})`);
       const more = writes.length > items.length ? [`${writes.length - items.length} more`] : [];
-      return { facts: writes.length === 0 ? noWrite : `Every confirmed write is on ${namesOf(nodes)}: ${listOf([...items, ...more])}.` };
+      return {
+        facts: writes.length === 0 ? noWriteMessage : `Every confirmed write is on ${namesOf(nodes)}: ${listOf([...items, ...more])}.`,
+      };
     }
     const lines = missing
       .slice(0, 3)
-      .map(({ write, where }) => `${quoted(write.request.key)} was confirmed (${place(write)}), but is missing ${where} at the end.`);
+      .map(({ write, where }) => `${quoted(write.request.key)} was confirmed (${nodeAndTime(write)}), but is missing ${where} at the end.`);
     return {
       failure: `${missing.length === 1 ? 'A confirmed write is' : `${missing.length} confirmed writes are`} missing.`,
-      facts: sentences(...lines),
+      facts: joinSentences(...lines),
     };
   };
 }
@@ -87,31 +89,31 @@ export function checkCollection(transient = false): Check {
 /** Checks that every confirmed increment is counted. An unanswered one may or may not be. */
 export function checkCount(key: string): Check {
   return (trace) => {
-    const adds = confirmed(trace, 'add');
+    const adds = confirmedOperations(trace, 'add');
     const open = trace.operations.filter(({ uncertain }) => uncertain);
-    const nodes = copies(trace);
-    const countOf = ({ data }: Copy): number => Number(data[key] ?? 0);
+    const nodes = finalReplicas(trace);
+    const countOf = ({ data }: ReplicaData): number => Number(data[key] ?? 0);
     const wrong = nodes.find((node) => countOf(node) < adds.length || countOf(node) > adds.length + open.length);
-    const history = `Confirmed: ${places(adds)}.${open.length > 0 ? ` No answer: ${places(open)}.` : ''}`;
+    const history = `Confirmed: ${nodesAndTimes(adds)}.${open.length > 0 ? ` No answer: ${nodesAndTimes(open)}.` : ''}`;
     const end = `At the end ${describeValues(nodes, (node) => String(countOf(node)))}.`;
     return {
       ...(wrong && { failure: `${wrong.name} counted ${countOf(wrong)} of ${adds.length} confirmed ${key}.` }),
-      facts: sentences(history, end),
+      facts: joinSentences(history, end),
     };
   };
 }
 
 /** Checks that a payment is applied at most once. All requests in the run are attempts at the same payment. */
 export const checkPaidOnce: Check = (trace) => {
-  const nodes = copies(trace);
+  const nodes = finalReplicas(trace);
   const times = Math.max(0, ...nodes.map(({ data }) => Number(data.payments ?? 0)));
   const open = trace.operations.filter(({ uncertain }) => uncertain);
-  const applied = times >= confirmed(trace, 'add').length + open.length ? ', but applied' : '';
+  const applied = times >= confirmedOperations(trace, 'add').length + open.length ? ', but applied' : '';
   return {
     ...(times > 1 && { failure: `Ann paid ${times === 2 ? 'twice' : `${times} times`} for one order.` }),
-    facts: sentences(
-      open.length > 0 ? `No answer${applied}: ${places(open)}.` : '',
-      `Confirmed: ${places(confirmed(trace, 'add'))}.`,
+    facts: joinSentences(
+      open.length > 0 ? `No answer${applied}: ${nodesAndTimes(open)}.` : '',
+      `Confirmed: ${nodesAndTimes(confirmedOperations(trace, 'add'))}.`,
       `Payments recorded: ${times}.`,
     ),
   };
@@ -120,7 +122,7 @@ export const checkPaidOnce: Check = (trace) => {
 /** Checks that all replicas agree. With `latest`, also that no write was confirmed after the one that they hold. */
 export function checkValue(key: string, latest: boolean): Check {
   return (trace) => {
-    const nodes = copies(trace);
+    const nodes = finalReplicas(trace);
     const values = new Set(nodes.map(({ data }) => data[key]));
     const [final] = values;
     const end = `At the end ${describeValues(nodes, ({ data }) => data[key] ?? 'no value')}`;
@@ -132,14 +134,14 @@ export function checkValue(key: string, latest: boolean): Check {
     const { value, node, at } = lost.request;
     return {
       failure: `The last change of the ${key}, to ${value}, was lost.`,
-      facts: sentences(`${node} confirmed it at ${seconds(at)}.`, `${end}${origin}.`, describeFaults(trace, at)),
+      facts: joinSentences(`${node} confirmed it at ${seconds(at)}.`, `${end}${origin}.`, describeFaults(trace, at)),
     };
   };
 }
 
 /** Checks that no read misses a write that was confirmed before it began. */
 export const checkReads: Check = (trace) => {
-  const reads = confirmed(trace, 'read');
+  const reads = confirmedOperations(trace, 'read');
   for (const read of reads) {
     const { node, key, at } = read.request;
     const missed = writesAfter(trace, writeOf(trace, read.value))
@@ -149,17 +151,17 @@ export const checkReads: Check = (trace) => {
     const { request } = missed;
     return {
       failure: `${node} returned a stale ${key}.`,
-      facts: sentences(
+      facts: joinSentences(
         `It returned ${read.value} at ${seconds(at)}, after ${request.node} had confirmed ${request.value} at ${seconds(missed.answeredAt)}.`,
         describeFaults(trace, at),
       ),
     };
   }
-  const results = reads.slice(-4).map((read) => `${read.value} (${place(read)})`);
+  const results = reads.slice(-4).map((read) => `${read.value} (${nodeAndTime(read)})`);
   return { facts: reads.length === 0 ? 'No read was answered.' : `No read missed a confirmed write: ${listOf(results)}.` };
 };
 
-const noWrite = 'No write was confirmed.';
+const noWriteMessage = 'No write was confirmed.';
 
 /** Whether the first was answered before the second was asked. */
 export function precedes(first: Operation, second: Operation): boolean {
@@ -172,7 +174,7 @@ function writeOf({ operations }: Trace, value: string | undefined): Operation | 
 
 /** The confirmed writes that must have replaced this one. A write without an answer may take effect at any later time. */
 function writesAfter(trace: Trace, write: Operation | undefined): readonly Operation[] {
-  return confirmed(trace, 'put').filter((other) => write === undefined || (!write.uncertain && precedes(write, other)));
+  return confirmedOperations(trace, 'put').filter((other) => write === undefined || (!write.uncertain && precedes(write, other)));
 }
 
 /** The cuts and wrong clocks at an instant, as a sentence; empty if there were none. */
@@ -186,18 +188,18 @@ export function describeFaults({ frames }: Trace, at: number): string {
   return faults.length === 0 ? '' : `At ${seconds(at)} ${listOf(faults)}.`;
 }
 
-export interface Copy {
+export interface ReplicaData {
   readonly name: NodeName;
   readonly data: Readonly<Record<string, string>>;
 }
 
 /** The nodes that have a copy of the data at the end. */
-export function copies({ frames }: Trace): readonly Copy[] {
+export function finalReplicas({ frames }: Trace): readonly ReplicaData[] {
   return (frames.at(-1)?.nodes ?? []).flatMap(({ name, data }) => (data ? [{ name, data }] : []));
 }
 
 /** Groups nodes by value: `n1 and n2 have 30; n3 has 20`. */
-export function describeValues(nodes: readonly Copy[], read: (node: Copy) => string): string {
+export function describeValues(nodes: readonly ReplicaData[], read: (node: ReplicaData) => string): string {
   const groups = [...new Set(nodes.map(read))].map((value) => {
     const having = nodes.filter((node) => read(node) === value);
     return `${namesOf(having)} ${having.length === 1 ? 'has' : 'have'} ${value}`;
@@ -206,23 +208,23 @@ export function describeValues(nodes: readonly Copy[], read: (node: Copy) => str
 }
 
 /** Formats a request's node and time: `n5, 4.5 s`. */
-export function place({ request: { node, at } }: Operation): string {
+export function nodeAndTime({ request: { node, at } }: Operation): string {
   return `${node}, ${seconds(at)}`;
 }
 
-export function sentences(...parts: readonly string[]): string {
+export function joinSentences(...parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join(' ');
 }
 
-function places(operations: readonly Operation[]): string {
+function nodesAndTimes(operations: readonly Operation[]): string {
   return listOf(operations.map(({ request: { node, at } }) => `${node} at ${seconds(at)}`)) || 'none';
 }
 
-function confirmed({ operations }: Trace, what: Ask['do']): readonly Operation[] {
+function confirmedOperations({ operations }: Trace, what: ClientCommand['do']): readonly Operation[] {
   return operations.filter(({ request, outcome }) => request.do === what && outcome === 'yes');
 }
 
-function namesOf(nodes: readonly Copy[]): string {
+function namesOf(nodes: readonly ReplicaData[]): string {
   return listOf(nodes.map(({ name }) => name));
 }
 

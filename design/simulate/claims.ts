@@ -2,7 +2,7 @@
 import type { Clash, Hold } from './types';
 
 /** Creates the tracker that the engine updates during a run. */
-export function claimsRecord() {
+export function createClaimTracker() {
   const holders = new Map<string, Set<string>>();
   const open = new Map<string, { readonly from: number; readonly holders: Set<string> }>();
   const closed: Clash[] = [];

@@ -11,7 +11,7 @@ import type { Network } from './types';
 const retransmissionTimeout = 200;
 
 /** The settings and callbacks that the engine provides to the connection layer. */
-export interface Wires {
+export interface DistributionHost {
   readonly network: Network;
   readonly size: number;
   /** The number of nodes that `:global` keeps in a full mesh: all except a database. */
@@ -45,7 +45,7 @@ export interface Distribution {
 }
 
 /** One direction of a connection between two nodes. */
-interface End {
+interface ConnectionEnd {
   /** The id of the current connection, or 0 if disconnected. */
   connection: number;
   /** The peer's boot count when the connection was made. */
@@ -64,18 +64,27 @@ interface End {
 }
 
 /** All nodes begin connected with each other. */
-export function distribution(wires: Wires): Distribution {
+export function distribution(wires: DistributionHost): Distribution {
   const { size, mesh, schedule, now, up } = wires;
   const { tick, reconnect, preventOverlapping } = wires.network;
   const frozen = new Set<number>();
   const ends = Array.from(
     { length: size * size },
-    (): End => ({ connection: 0, peerStart: 0, lastArrival: 0, waiting: [], silence: 0, blocked: false, cut: false, stallsAt: 0 }),
+    (): ConnectionEnd => ({
+      connection: 0,
+      peerStart: 0,
+      lastArrival: 0,
+      waiting: [],
+      silence: 0,
+      blocked: false,
+      cut: false,
+      stallsAt: 0,
+    }),
   );
   const starts: number[] = new Array(size).fill(0);
   let connections = 0;
 
-  const end = (node: number, peer: number): End => ends[node * size + peer] as End;
+  const end = (node: number, peer: number): ConnectionEnd => ends[node * size + peer] as ConnectionEnd;
 
   function connected(node: number): readonly number[] {
     const peers: number[] = [];

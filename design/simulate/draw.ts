@@ -1,5 +1,5 @@
 /** Draws a run as SVG: the cluster at one instant, and a timeline. Colour is never the only cue: a shape or label repeats it. */
-import { clockFace, escaped, group, round, text, widthOf } from '../../core/text/svg';
+import { clockFace, escapeXml, group, round, text, widthOf } from '../../core/text/svg';
 import { seconds } from '../../core/text/words';
 import { describeAnswer, describeClock, describeRequest } from './describe';
 import { describeCuts, isBlocked, isCut } from './links';
@@ -31,7 +31,7 @@ export function clusterSvg(scenario: Scenario, frame: Frame): string {
       const words = place(index, circle + 34);
       const anchor = Math.abs(words.x - clusterWidth / 2) < circle / 3 ? 'middle' : words.x > clusterWidth / 2 ? 'start' : 'end';
       const status = [roleOf(node), describeClock(node)].filter((line) => line !== '');
-      const lines = [...status, ...wrapped(contents(node)).slice(status.length - 3)].filter((line) => line !== '');
+      const lines = [...status, ...lastWrappedLines(describeData(node)).slice(status.length - 3)].filter((line) => line !== '');
       // Labels grow away from the ring: upwards for nodes at the top, downwards for those at the bottom.
       const top = words.y + 4 - (lineHeight * (lines.length - 1) * (clusterHeight / 2 + circle - y)) / (2 * circle);
       return group(describeNode(node), [
@@ -65,11 +65,11 @@ function blockedArrow(from: Point, to: Point): string {
 
 /** Formats a node's state: `n1: leader, term 2 · the last socks: Bob`. */
 export function describeNode(node: NodeView): string {
-  return `${node.name}: ${[roleOf(node), describeClock(node), contents(node)].filter((part) => part !== '').join(' · ') || 'up'}`;
+  return `${node.name}: ${[roleOf(node), describeClock(node), describeData(node)].filter((part) => part !== '').join(' · ') || 'up'}`;
 }
 
 /** Formats a node's data, omitting values that equal their keys. */
-function contents({ data = {} }: NodeView): string {
+function describeData({ data = {} }: NodeView): string {
   return Object.entries(data)
     .map(([key, value]) => (key === value ? key : `${key}: ${value}`))
     .join(', ');
@@ -78,7 +78,7 @@ function contents({ data = {} }: NodeView): string {
 const lineHeight = 15;
 
 /** Wraps comma-separated text at about 20 characters, and returns the last two lines. */
-function wrapped(content: string): readonly string[] {
+function lastWrappedLines(content: string): readonly string[] {
   const lines: string[] = [];
   for (const part of content.split(/(?<=,) /)) {
     const last = lines.at(-1);
@@ -88,8 +88,8 @@ function wrapped(content: string): readonly string[] {
   return lines.slice(-2);
 }
 
-const left = 36;
-const right = 16;
+const leftMargin = 36;
+const rightMargin = 16;
 const laneHeight = 34;
 
 /** A lane for each node, a band while the network is cut, a mark for each request. */
@@ -98,12 +98,12 @@ export function timelineSvg(scenario: Scenario, { until, frames, operations, cla
   const top = 24;
   const bottom = top + lanes.length * laneHeight;
   const height = bottom + (clashes.length > 0 ? 54 : 30);
-  const x = (at: number): number => round(left + ((width - left - right) * at) / until);
+  const x = (at: number): number => round(leftMargin + ((width - leftMargin - rightMargin) * at) / until);
   const lane = (node: NodeName): number => top + lanes.indexOf(node) * laneHeight + laneHeight / 2;
   const [clash] = clashes;
   const secondsPerLabel = Math.ceil(until / 20_000);
   return svg(width, height, titleOf(scenario), operations.map(describeOperation).join('. '), [
-    ...stretches(frames, until, (frame) => (frame.cut.length > 0 ? describeCuts(frame) : undefined)).map(({ from, to, value }) =>
+    ...intervalsOf(frames, until, (frame) => (frame.cut.length > 0 ? describeCuts(frame) : undefined)).map(({ from, to, value }) =>
       group(`The network is cut: ${value}`, [
         `<rect class="partition" x="${x(from)}" y="${top - 22}" width="${round(x(to) - x(from))}" height="${bottom - top + 22}"/>`,
         ...(widthOf(value) < x(to) - x(from) ? [text(x(from) + 3, top - 8, value, 'small')] : []),
@@ -111,7 +111,7 @@ export function timelineSvg(scenario: Scenario, { until, frames, operations, cla
     ),
     ...lanes.flatMap((name, index) => [
       text(4, lane(name) + 4, name, 'label'),
-      ...stretches(frames, until, ({ nodes }) => laneLabel(nodes[index] as NodeView)).map(({ from, to, value, frame }) =>
+      ...intervalsOf(frames, until, ({ nodes }) => laneLabel(nodes[index] as NodeView)).map(({ from, to, value, frame }) =>
         bar(frame.nodes[index] as NodeView, value, x(from), x(to), lane(name)),
       ),
     ]),
@@ -122,7 +122,7 @@ export function timelineSvg(scenario: Scenario, { until, frames, operations, cla
     ),
     // Label only the first clash, because several labels would overlap.
     ...(clash ? [text(x(clash.from), bottom + 22, `${clash.holders.join(' and ')}: ${clash.key}`, 'small')] : []),
-    ...operations.map((operation) => mark(operation, x(operation.request.at), lane(operation.request.node))),
+    ...operations.map((operation) => requestMarker(operation, x(operation.request.at), lane(operation.request.node))),
     ...Array.from({ length: Math.floor(until / (1000 * secondsPerLabel)) + 1 }, (_, index) =>
       text(x(1000 * secondsPerLabel * index), height - 4, `${secondsPerLabel * index} s`, 'small', 'middle'),
     ),
@@ -141,7 +141,7 @@ export function timelineFile(scenario: Scenario, trace: Trace): string {
   return `${timelineSvg(scenario, trace, 1000).replace('</desc>', `</desc>\n${prologue}`)}\n`;
 }
 
-interface Stretch {
+interface Interval {
   readonly from: number;
   readonly to: number;
   readonly value: string;
@@ -149,8 +149,8 @@ interface Stretch {
 }
 
 /** Merges consecutive frames for which `read` returns the same value into intervals. */
-function stretches(frames: readonly Frame[], until: number, read: (frame: Frame) => string | undefined): readonly Stretch[] {
-  const result: Stretch[] = [];
+function intervalsOf(frames: readonly Frame[], until: number, read: (frame: Frame) => string | undefined): readonly Interval[] {
+  const result: Interval[] = [];
   for (const [index, frame] of frames.entries()) {
     const value = read(frame);
     const to = frames[index + 1]?.at ?? until;
@@ -171,23 +171,23 @@ function roleOf({ role, frozen, deposed }: NodeView): string {
 }
 
 function bar(node: NodeView, role: string, from: number, to: number, y: number): string {
-  const height = leads(node) ? 16 : 8;
+  const height = isCurrentLeader(node) ? 16 : 8;
   return group(`${node.name}: ${role}`, [
     `<rect class="${roleClass(node)}" x="${from}" y="${y - height / 2}" width="${round(to - from)}" height="${height}"/>`,
-    ...(to - from > widthOf(role) ? [text(from + 3, y + (leads(node) ? 20 : 17), role, 'small')] : []),
+    ...(to - from > widthOf(role) ? [text(from + 3, y + (isCurrentLeader(node) ? 20 : 17), role, 'small')] : []),
   ]);
 }
 
-function leads({ active, deposed }: NodeView): boolean {
+function isCurrentLeader({ active, deposed }: NodeView): boolean {
   return active && !deposed;
 }
 
 function roleClass(node: NodeView): string {
-  return `role ${node.up && !node.frozen ? (leads(node) ? 'active' : 'passive') : 'down'}`;
+  return `role ${node.up && !node.frozen ? (isCurrentLeader(node) ? 'active' : 'passive') : 'down'}`;
 }
 
 /** Draws a request's outcome: a circle if accepted, a cross if declined, a diamond if failed. */
-function mark(operation: Operation, x: number, y: number): string {
+function requestMarker(operation: Operation, x: number, y: number): string {
   const { outcome } = operation;
   const classes = `request ${outcome}`;
   const shape = {
@@ -204,8 +204,8 @@ function describeOperation(operation: Operation): string {
 
 function svg(width: number, height: number, title: string, description: string, content: readonly string[]): string {
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" role="img" aria-label="${escaped(title)}">`,
-    `<desc>${escaped(description)}</desc>`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapeXml(title)}">`,
+    `<desc>${escapeXml(description)}</desc>`,
     ...content,
     '</svg>',
   ].join('\n');

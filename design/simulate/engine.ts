@@ -1,9 +1,9 @@
 /** A deterministic discrete-event simulator: runs a protocol on simulated nodes with virtual time and seeded randomness. */
-import { claimsRecord } from './claims';
+import { createClaimTracker } from './claims';
 import { type Clock, createClock } from './clock';
 import { type Answer, describeAnswer, describeFault, describeRequest } from './describe';
 import { distribution } from './distribution';
-import type { Host, Pending, Protocol, Replica } from './protocol';
+import type { Host, PendingRequest, Protocol, Replica } from './protocol';
 import { randomFrom } from './random';
 import type { Fault, Frame, Network, NodeName, NodeView, Operation, Request, Scenario, Trace } from './types';
 import { isRequest, nodeNames } from './types';
@@ -38,7 +38,7 @@ interface Machine {
 }
 
 /** A client request in progress. `answer` is set once the client has a response. */
-interface Open {
+interface OpenOperation {
   readonly id: number;
   readonly request: Request;
   answer?: Omit<Operation, 'id' | 'request'>;
@@ -47,7 +47,7 @@ interface Open {
 }
 
 /** Milliseconds between polls of the nodes' state, which catch changes that log no event. */
-const lookInterval = 250;
+const pollIntervalMs = 250;
 
 const timedOut: Answer = { outcome: 'failed', reason: 'no answer', uncertain: true };
 
@@ -74,31 +74,31 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
   const messages = { sent: 0, delivered: 0 };
   const replicas: (Replica<Message, Disk> | undefined)[] = [];
   const disks: (Disk | undefined)[] = [];
-  const operations: Open[] = [];
-  const claims = claimsRecord();
+  const operations: OpenOperation[] = [];
+  const claims = createClaimTracker();
   const frames: Frame[] = [];
   let events: string[] = [];
   let now = 0;
 
   // The event queue, sorted latest first so that `pop` returns the next event. Simultaneous events run in scheduling order.
-  const agenda: { readonly at: number; readonly act: () => void }[] = [];
+  const eventQueue: { readonly at: number; readonly act: () => void }[] = [];
 
   function schedule(delay: number, act: () => void): void {
     const at = now + delay;
     let low = 0;
-    let high = agenda.length;
+    let high = eventQueue.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((agenda[middle]?.at ?? 0) <= at) high = middle;
+      if ((eventQueue[middle]?.at ?? 0) <= at) high = middle;
       else low = middle + 1;
     }
-    agenda.splice(low, 0, { at, act });
+    eventQueue.splice(low, 0, { at, act });
   }
 
   const machine = (node: number): Machine => machines[node] as Machine;
   const indexOf = (name: NodeName): number => names.indexOf(name);
 
-  function tell(event: string): void {
+  function logEvent(event: string): void {
     if (!silent) events.push(event);
   }
 
@@ -121,7 +121,7 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
     up: (node) => machine(node).up,
     nodeUp: (node, peer) => replicas[node]?.nodeUp?.(peer),
     nodeDown: (node, peer) => runOn(node, () => replicas[node]?.nodeDown?.(peer)),
-    note: (node, text) => tell(`${names[node]} ${text}`),
+    note: (node, text) => logEvent(`${names[node]} ${text}`),
     name: (node) => names[node] as string,
   });
 
@@ -170,7 +170,7 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
       forward: (request, to) => forward(self, request, to),
       hold: (key) => claims.hold(now, key, name),
       release: (key) => claims.release(now, key, name),
-      note: (text) => tell(`${name} ${text}`),
+      note: (text) => logEvent(`${name} ${text}`),
     };
   }
 
@@ -212,7 +212,7 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
   // Clients
 
   function ask(request: Request): void {
-    const operation: Open = { id: operations.length + 1, request, hops: 0 };
+    const operation: OpenOperation = { id: operations.length + 1, request, hops: 0 };
     operations.push(operation);
     const node = indexOf(request.node);
     if (!machine(node).up) settle(operation, { outcome: 'failed', reason: `${request.node} is down` });
@@ -220,14 +220,14 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
     runOn(node, () => replicas[node]?.request({ ...request, id: operation.id }));
   }
 
-  function forward(from: number, request: Pending, to: number): void {
+  function forward(from: number, request: PendingRequest, to: number): void {
     const operation = operations[request.id - 1];
     if (operation === undefined || ++operation.hops > 4) return;
     send(from, to, () => replicas[to]?.request(request));
   }
 
   /** The answer travels to the node that the client asked, and may get lost on the way. */
-  function answer(from: number, request: Pending, reply: Answer): void {
+  function answer(from: number, request: PendingRequest, reply: Answer): void {
     const operation = operations[request.id - 1];
     if (operation === undefined) return;
     const asked = indexOf(operation.request.node);
@@ -235,16 +235,16 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
     else send(from, asked, () => settle(operation, reply));
   }
 
-  function settle(operation: Open, answer: Answer): void {
+  function settle(operation: OpenOperation, answer: Answer): void {
     if (operation.answer) return;
     operation.answer = { ...answer, answeredAt: Math.round(now) };
-    tell(`${describeRequest(operation.request)}: ${describeAnswer(answer)}`);
+    logEvent(`${describeRequest(operation.request)}: ${describeAnswer(answer)}`);
   }
 
   // Faults
 
   function inflict(fault: Fault): void {
-    tell(describeFault(fault));
+    logEvent(describeFault(fault));
     switch (fault.do) {
       case 'cut':
         if (fault.oneWay) wires.cutOneWay(indexOf(fault.link[0]), indexOf(fault.link[1]));
@@ -318,14 +318,14 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
 
   function look(): void {
     flush();
-    schedule(lookInterval, look);
+    schedule(pollIntervalMs, look);
   }
 
-  tell('the cluster starts');
-  if (!silent) schedule(lookInterval, look);
+  logEvent('the cluster starts');
+  if (!silent) schedule(pollIntervalMs, look);
   for (const index of names.keys()) boot(index, true);
   for (const step of plan.steps) schedule(step.at, () => (isRequest(step) ? ask(step) : inflict(step)));
-  for (let event = agenda.pop(); event !== undefined && event.at <= until; event = agenda.pop()) {
+  for (let event = eventQueue.pop(); event !== undefined && event.at <= until; event = eventQueue.pop()) {
     if (events.length > 0 && Math.round(event.at) > Math.round(now)) flush();
     now = event.at;
     event.act();
@@ -333,7 +333,7 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
   flush();
   now = until;
   for (const operation of operations) settle(operation, timedOut);
-  tell('the run ends');
+  logEvent('the run ends');
   flush();
   return {
     until,

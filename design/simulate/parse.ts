@@ -1,10 +1,10 @@
 /** Parses and validates a scenario from a file, a command argument or a message. */
 import { limits } from '../../core/text/limits';
+import { faultScripts } from './fault-scripts';
 import { fromFile, type ScenarioFile } from './file/format';
 import { protocols } from './file/protocols';
-import { stories } from './stories';
-import { longestRun, nodeNames, type Scenario } from './types';
-import { ways } from './ways';
+import { simulationModels } from './models';
+import { maxRunMs, nodeNames, type Scenario } from './types';
 
 export interface ScenarioError {
   /** The location of the error, such as `steps[2].node`. Empty for the whole input. */
@@ -20,9 +20,9 @@ type Shape = Readonly<Record<string, Validator>>;
 
 /** Accepts both scenario formats: one with a `protocol` key, and one with `way` and `kind` keys. */
 export function parseScenario(input: unknown): { readonly scenario: Scenario } | { readonly errors: readonly ScenarioError[] } {
-  if (!isRecord(input)) return { errors: expected('an object with `protocol`, `nodes` and `steps`', input, '') };
+  if (!isRecord(input)) return { errors: expectedError('an object with `protocol`, `nodes` and `steps`', input, '') };
   const hasWay = 'way' in input && !('protocol' in input);
-  const errors = record(hasWay ? wayShape(input) : protocolShape(input))(input, '');
+  const errors = record(hasWay ? modelShape(input) : protocolShape(input))(input, '');
   if (errors.length > 0) return { errors };
   if (hasWay) return { scenario: input as unknown as Scenario };
   const options =
@@ -41,7 +41,7 @@ function protocolShape(input: Fields): Shape {
   const key = text;
   const all: Readonly<Record<string, Shape>> = {
     write: { key, value: text },
-    add: { key, by: whole(-1e6, 1e6) },
+    add: { key, by: integerBetween(-1e6, 1e6) },
     remove: { key },
     read: { key },
   };
@@ -53,32 +53,32 @@ function protocolShape(input: Fields): Shape {
   return {
     protocol: oneOf(Object.keys(protocols)),
     options: optional(protocol ? record(options) : () => []),
-    nodes: whole(1, 9),
+    nodes: integerBetween(1, 9),
     ...commonShape(input, [], requests),
   };
 }
 
-function wayShape(input: Fields): Shape {
-  const way = lookUp(ways, input.way);
+function modelShape(input: Fields): Shape {
+  const way = lookUp(simulationModels, input.way);
   const anyText = check('a string', (value) => typeof value === 'string');
   const request = { key: anyText, value: anyText, text: anyText };
   return {
-    way: oneOf(Object.keys(ways)),
+    way: oneOf(Object.keys(simulationModels)),
     kind: way ? oneOf(way.kinds) : () => [],
-    story: optional(oneOf(Object.keys(stories))),
-    nodes: whole(limits.simulatedNodes.least, limits.simulatedNodes.most),
+    story: optional(oneOf(Object.keys(faultScripts))),
+    nodes: integerBetween(limits.simulatedNodes.least, limits.simulatedNodes.most),
     ...commonShape(input, way?.database ? ['db'] : [], { take: request, put: request, add: request, read: request }),
   };
 }
 
 function commonShape(input: Fields, machines: readonly string[], requests: Readonly<Record<string, Shape>>): Shape {
-  const valid = (value: unknown, high: number): number => (whole(1, high)(value, '').length === 0 ? Number(value) : high);
+  const valid = (value: unknown, high: number): number => (integerBetween(1, high)(value, '').length === 0 ? Number(value) : high);
   const node = oneOf([...nodeNames(valid(input.nodes, limits.simulatedNodes.most)), ...machines]);
-  const link = inOrder(
+  const link = chainValidators(
     check('two different nodes, as [n1, n2]', (value) => Array.isArray(value) && value.length === 2 && value[0] !== value[1]),
     list(node),
   );
-  const groups = inOrder(
+  const groups = chainValidators(
     list(list(node)),
     check('each node in one group only', (value) => isUnique((value as readonly unknown[]).flat())),
   );
@@ -90,35 +90,35 @@ function commonShape(input: Fields, machines: readonly string[], requests: Reado
     restart: { node },
     freeze: { node },
     thaw: { node },
-    clock: { node, jump: whole(-longestRun, longestRun) },
+    clock: { node, jump: integerBetween(-maxRunMs, maxRunMs) },
     drift: { node, rate: between(0.1, 10) },
     ...Object.fromEntries(Object.entries(requests).map(([name, shape]) => [name, { node, ...shape }])),
   };
   const action = oneOf(Object.keys(actions));
   const step: Validator = (value, path) => {
-    if (!isRecord(value)) return expected('a step, as { at: 1000, do: heal }', value, path);
+    if (!isRecord(value)) return expectedError('a step, as { at: 1000, do: heal }', value, path);
     const shape = lookUp(actions, value.do);
     return shape
-      ? record({ at: whole(0, valid(input.until, longestRun)), do: action, ...shape })(value, path)
+      ? record({ at: integerBetween(0, valid(input.until, maxRunMs)), do: action, ...shape })(value, path)
       : action(value.do, `${path}.do`);
   };
-  const duration = whole(1, longestRun);
+  const duration = integerBetween(1, maxRunMs);
   const network = {
-    latency: inOrder(
+    latency: chainValidators(
       list(duration),
       check('the shortest and the longest time, as [1, 10]', (value) => Array.isArray(value) && value.length === 2 && value[0] <= value[1]),
     ),
     loss: between(0, 1),
     duplicate: between(0, 1),
     tick: duration,
-    reconnect: whole(0, longestRun),
+    reconnect: integerBetween(0, maxRunMs),
     preventOverlapping: flag,
     timeout: duration,
   };
   return {
     name: optional(text),
     description: optional(text),
-    seed: optional(whole(0, largestSeed)),
+    seed: optional(integerBetween(0, largestSeed)),
     until: optional(duration),
     network: optional(record(Object.fromEntries(Object.entries(network).map(([name, validator]) => [name, optional(validator)])))),
     steps: list(step),
@@ -128,7 +128,7 @@ function commonShape(input: Fields, machines: readonly string[], requests: Reado
 const text = check('a string that is not empty (put a number in quotes)', (value) => typeof value === 'string' && value !== '');
 const flag = check('true or false', (value) => typeof value === 'boolean');
 
-function whole(low: number, high: number): Validator {
+function integerBetween(low: number, high: number): Validator {
   return check(
     `a whole number from ${low} to ${high}`,
     (value) => Number.isInteger(value) && Number(value) >= low && Number(value) <= high,
@@ -148,7 +148,7 @@ function optional(validator: Validator): Validator {
 }
 
 /** Runs `second` only if `first` finds no errors. */
-function inOrder(first: Validator, second: Validator): Validator {
+function chainValidators(first: Validator, second: Validator): Validator {
   return (value, path) => {
     const errors = first(value, path);
     return errors.length > 0 ? errors : second(value, path);
@@ -157,9 +157,9 @@ function inOrder(first: Validator, second: Validator): Validator {
 
 function list(element: Validator): Validator {
   return (value, path) => {
-    if (!Array.isArray(value)) return expected('a list', value, path);
+    if (!Array.isArray(value)) return expectedError('a list', value, path);
     return value.length > limits.scenarioList.most
-      ? expected(`at most ${limits.scenarioList.most} entries`, value, path)
+      ? expectedError(`at most ${limits.scenarioList.most} entries`, value, path)
       : value.flatMap((item, index) => element(item, `${path}[${index}]`));
   };
 }
@@ -168,7 +168,7 @@ function record(shape: Shape): Validator {
   const names = Object.keys(shape);
   const message = names.length === 0 ? 'unknown field; none is allowed here' : `unknown field; expected one of ${names.join(', ')}`;
   return (value, path) => {
-    if (!isRecord(value)) return expected('an object', value, path);
+    if (!isRecord(value)) return expectedError('an object', value, path);
     const pathOf = (name: string): string => (path === '' ? name : `${path}.${name}`);
     return [
       ...Object.keys(value).flatMap((name) => (names.includes(name) ? [] : [{ path: pathOf(name), message }])),
@@ -178,10 +178,10 @@ function record(shape: Shape): Validator {
 }
 
 function check(what: string, accepts: (value: unknown) => boolean): Validator {
-  return (value, path) => (accepts(value) ? [] : expected(what, value, path));
+  return (value, path) => (accepts(value) ? [] : expectedError(what, value, path));
 }
 
-function expected(what: string, value: unknown, path: string): readonly ScenarioError[] {
+function expectedError(what: string, value: unknown, path: string): readonly ScenarioError[] {
   const found = JSON.stringify(value) ?? 'nothing';
   return [{ path, message: `expected ${what}, found ${found.length > 60 ? `${found.slice(0, 59)}…` : found}` }];
 }

@@ -2,10 +2,10 @@
  * The interface between the engine and a protocol. Each node keeps its state in a closure, and uses its `Host` for time and I/O. Nodes are
  * numbered from 0.
  */
-import type { Ask, NodeDetails } from './types';
+import type { ClientCommand, NodeDetails } from './types';
 
 /** A client's request on its way through the cluster. */
-export interface Pending extends Ask {
+export interface PendingRequest extends ClientCommand {
   readonly id: number;
 }
 
@@ -29,12 +29,12 @@ export interface Host<Message> {
   /** Returns the connected peers, like `Node.list/0`. */
   connected(): readonly number[];
   /** Confirms a request. `value` is the result of a read, or the new holder after a `take`. */
-  accept(request: Pending, value?: string): void;
+  accept(request: PendingRequest, value?: string): void;
   /** Rejects a request, for example because the key is already taken. */
-  decline(request: Pending, reason: string): void;
-  fail(request: Pending, reason: string): void;
+  decline(request: PendingRequest, reason: string): void;
+  fail(request: PendingRequest, reason: string): void;
   /** Hands a request to another node, which answers through this one. */
-  forward(request: Pending, to: number): void;
+  forward(request: PendingRequest, to: number): void;
   /** `hold` and `release` record that this node starts or stops holding an exclusive key. */
   hold(key: string): void;
   release(key: string): void;
@@ -45,7 +45,7 @@ export interface Host<Message> {
 /** One running node. */
 export interface Replica<Message, Disk = undefined> {
   receive(from: number, message: Message): void;
-  request(request: Pending): void;
+  request(request: PendingRequest): void;
   nodeUp?(peer: number): void;
   nodeDown?(peer: number): void;
   /** Returns the state that survives a crash. Absent for in-memory protocols. */
@@ -71,7 +71,7 @@ export interface Protocol<Message, Disk = undefined> {
 }
 
 /** Applies a request to `values`. Returns the reason if it is rejected. */
-export function apply(values: Map<string, string>, { do: what, key, value }: Ask): string | undefined {
+export function apply(values: Map<string, string>, { do: what, key, value }: ClientCommand): string | undefined {
   const before = values.get(key);
   if (what === 'take' && before !== undefined && before !== value) return `${before} has it`;
   if (what === 'add') values.set(key, sum(before ?? '0', value || '1'));
@@ -86,7 +86,7 @@ export function sum(a: string, b: string): string {
 }
 
 /** Applies a request and responds to the client. */
-export function serve(host: Pick<Host<never>, 'accept' | 'decline'>, values: Map<string, string>, request: Pending): void {
+export function serve(host: Pick<Host<never>, 'accept' | 'decline'>, values: Map<string, string>, request: PendingRequest): void {
   const refusal = apply(values, request);
   if (refusal === undefined) host.accept(request, values.get(request.key));
   else host.decline(request, refusal);

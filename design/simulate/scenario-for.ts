@@ -1,39 +1,39 @@
 /** Builds the scenario for a design decision, a simulation model or a preset. */
-import { useOf } from '../decide/decide';
-import type { Considered, Decision } from '../decide/types';
+import { useCaseOf } from '../decide/decide';
+import type { ConsideredOption, Decision } from '../decide/types';
+import { faultScripts } from './fault-scripts';
 import { fromFile } from './file/format';
 import { presetNamed } from './file/presets';
 import { fileKind, protocols } from './file/protocols';
 import { kinds } from './kinds';
-import { stories } from './stories';
+import { type SimulationModel, simulationModels } from './models';
 import { isRequest, type NodeName, nodeNames, type Request, type Scenario } from './types';
-import { type Way, ways } from './ways';
 
 /**
  * Returns the partition scenario for an option and a kind (ids from `design/decide`), or undefined if the pair cannot be simulated. To show
  * it, pass `{ scenario }` to the command `netsplit.simulate`.
  */
 export function scenarioFor(option: string, kind: string): Scenario | undefined {
-  return wayOf(option)?.kinds.includes(kind) ? tell(option, kind) : undefined;
+  return modelById(option)?.kinds.includes(kind) ? buildScenario(option, kind) : undefined;
 }
 
 /** The selected option, or where the simulator has no model of it, the best one that it has. */
-export function simulatedIn({ situation: { kind = '' }, chosen, recommended, others }: Decision): Considered | undefined {
-  return [chosen, recommended, ...others].find((one) => one && wayOf(one.option)?.kinds.includes(kind));
+export function simulatedOptionOf({ situation: { kind = '' }, chosen, recommended, others }: Decision): ConsideredOption | undefined {
+  return [chosen, recommended, ...others].find((one) => one && modelById(one.option)?.kinds.includes(kind));
 }
 
 /** Returns the scenario for a decision, with the design's node count clamped to the supported 2 to 9. */
 export function scenarioOfDecision(decision: Decision): Scenario | undefined {
   const { kind = '' } = decision.situation;
-  const nodes = useOf(decision.situation)?.answers.nodes ?? 3;
-  const scenario = scenarioFor(simulatedIn(decision)?.option ?? '', kind);
-  return scenario && tell(scenario.way, kind, Math.min(9, Math.max(2, Math.round(nodes))));
+  const nodes = useCaseOf(decision.situation)?.answers.nodes ?? 3;
+  const scenario = scenarioFor(simulatedOptionOf(decision)?.option ?? '', kind);
+  return scenario && buildScenario(scenario.way, kind, Math.min(9, Math.max(2, Math.round(nodes))));
 }
 
 /** Returns the scenario of the model with this id, using the kind that demonstrates it best. */
 export function scenarioNamed(id: string): Scenario | undefined {
-  const kind = wayOf(id)?.kinds[0];
-  return kind === undefined ? undefined : tell(id, kind);
+  const kind = modelById(id)?.kinds[0];
+  return kind === undefined ? undefined : buildScenario(id, kind);
 }
 
 /** Returns the scenario of the model with this id, or else of the preset. */
@@ -42,19 +42,19 @@ export function scenarioOrPreset(id: string): Scenario | undefined {
   return scenarioNamed(id) ?? (preset && fromFile(preset.scenario));
 }
 
-function wayOf(id: string): Way | undefined {
-  return Object.hasOwn(ways, id) ? ways[id] : undefined;
+function modelById(id: string): SimulationModel | undefined {
+  return Object.hasOwn(simulationModels, id) ? simulationModels[id] : undefined;
 }
 
 /** Returns the model that runs a scenario: a built-in one, or the protocol named in a scenario file. */
-export function wayFor({ kind, way }: Pick<Scenario, 'kind' | 'way'>): Way {
-  return (kind === fileKind ? protocols[way]?.way : ways[way]) as Way;
+export function modelForScenario({ kind, way }: Pick<Scenario, 'kind' | 'way'>): SimulationModel {
+  return (kind === fileKind ? protocols[way]?.way : simulationModels[way]) as SimulationModel;
 }
 
 /** Builds a scenario for a model and a kind, with the model's default fault script unless `storyId` is given. All ids must exist. */
-export function tell(way: string, kind: string, size?: number, storyId?: string): Scenario {
-  const { story: own, database, nodes: best } = ways[way] as Way;
-  const story = stories[storyId ?? '']?.story ?? own;
+export function buildScenario(way: string, kind: string, size?: number, storyId?: string): Scenario {
+  const { story: own, database, nodes: best } = simulationModels[way] as SimulationModel;
+  const story = faultScripts[storyId ?? '']?.story ?? own;
   const names = nodeNames(size ?? best);
   let asked = 0;
   const steps = story(names, database ? [...names, 'db'] : names).map((step) =>

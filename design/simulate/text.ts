@@ -1,10 +1,10 @@
 /** A run as text, for a terminal. */
 
 import { seconds } from '../../core/text/words';
+import { faultScripts } from './fault-scripts';
 import { fileKind } from './file/protocols';
 import { kindTitle } from './kinds';
-import { wayFor } from './scenario-for';
-import { stories } from './stories';
+import { modelForScenario } from './scenario-for';
 import type { Scenario, Trace } from './types';
 import type { Verdict } from './verdict';
 
@@ -16,12 +16,12 @@ export function headlineOf({ state, summary, twoOwners }: Verdict): string {
 }
 
 export function titleOf(scenario: Scenario): string {
-  const { title } = wayFor(scenario);
+  const { title } = modelForScenario(scenario);
   return scenario.name ?? (scenario.kind === fileKind ? title : `${kindTitle(scenario.kind)}: ${title}`);
 }
 
 export function descriptionOf(scenario: Scenario): string {
-  return scenario.description ?? stories[scenario.story ?? '']?.about ?? wayFor(scenario).about;
+  return scenario.description ?? faultScripts[scenario.story ?? '']?.about ?? modelForScenario(scenario).about;
 }
 
 /** Renders the timestamped events, followed by the verdict. */

@@ -62,7 +62,7 @@ export type Fault =
   | { readonly at: number; readonly do: 'clock'; readonly node: NodeName; readonly jump: number };
 
 /** A client operation on a key. `take` claims the key exclusively. */
-export interface Ask {
+export interface ClientCommand {
   readonly do: 'take' | 'put' | 'add' | 'remove' | 'read';
   readonly key: string;
   /** The holder for `take`, the value for `put`, or the amount for `add` (empty means 1). */
@@ -72,7 +72,7 @@ export interface Ask {
 }
 
 /** A client operation, sent to one node at a given time. */
-export interface Request extends Ask {
+export interface Request extends ClientCommand {
   readonly at: number;
   readonly node: NodeName;
 }
@@ -160,7 +160,7 @@ export interface Trace {
 }
 
 /** The maximum duration of a run, and so the latest time of a step. */
-export const longestRun = 120_000;
+export const maxRunMs = 120_000;
 
 /** A run goes on for a while after its last step, so that everything can settle. */
 export function endAfter(steps: readonly { readonly at: number }[]): number {

@@ -1,15 +1,15 @@
 /** Runs a scenario, and judges whether its guarantee held. */
-import { type Check, copies } from './checks';
+import { type Check, finalReplicas } from './checks';
 import { listOf } from './describe';
 import { checkKeys } from './file/check';
 import { fileKind } from './file/protocols';
-import { type Kind, kinds } from './kinds';
+import { kinds, type Workload } from './kinds';
 import { describeCuts, frameAt } from './links';
-import { wayFor } from './scenario-for';
+import { modelForScenario } from './scenario-for';
 import { endAfter, type Frame, type Scenario, type Trace } from './types';
 
 export function simulate(scenario: Scenario): Trace {
-  return wayFor(scenario).run({ ...scenario, until: scenario.until ?? endAfter(scenario.steps) });
+  return modelForScenario(scenario).run({ ...scenario, until: scenario.until ?? endAfter(scenario.steps) });
 }
 
 /** Whether the guarantee held. `open` means undecided, for example because the network is still cut at the end. */
@@ -28,11 +28,11 @@ export interface Verdict {
 
 export function judge(scenario: Scenario, trace: Trace): Verdict {
   const service = serviceDuringCut(trace);
-  const kind: Omit<Kind, 'ask'> = scenario.kind === fileKind ? keysKind(scenario) : (kinds[scenario.kind] as Kind);
+  const kind: Omit<Workload, 'ask'> = scenario.kind === fileKind ? keysKind(scenario) : (kinds[scenario.kind] as Workload);
   const { failure, facts } = kind.check(trace);
   const unsettled = whyUnsettled(trace.frames.at(-1) as Frame);
   // These models allow one holder on each side of a partition by design.
-  const eachSide = kind.role === true && wayFor(scenario).eachSide;
+  const eachSide = kind.role === true && modelForScenario(scenario).eachSide;
   const guarantee = eachSide ? 'Each side of a partition may have an owner; after the heal, one remains.' : kind.guarantee;
   const verdict = (state: Verdict['state'], summary: string, text: string): Verdict => ({ state, guarantee, summary, text, service });
 
@@ -41,13 +41,13 @@ export function judge(scenario: Scenario, trace: Trace): Verdict {
     if (trace.clashes.every(({ to }) => to < trace.until)) return { ...verdict('kept', guarantee, text), twoOwners: true };
     if (unsettled) return verdict('open', unsettled, text);
   }
-  if (kind.eventual && copies(trace).length === 0)
+  if (kind.eventual && finalReplicas(trace).length === 0)
     return verdict('open', 'No node with a copy of the data is running.', 'Restart one to see what it kept.');
   if (kind.eventual && unsettled) return verdict('open', unsettled, facts);
   return failure === undefined ? verdict('kept', guarantee, facts) : verdict('broken', failure, facts);
 }
 
-function keysKind(scenario: Scenario): Omit<Kind, 'ask'> {
+function keysKind(scenario: Scenario): Omit<Workload, 'ask'> {
   const check: Check = (trace) => checkKeys(scenario, trace);
   return { guarantee: 'No confirmed write is lost, no read is stale, and no two nodes lead at once.', check };
 }

@@ -8,7 +8,7 @@ export interface CleanLine {
 }
 
 /** Escapes of JSON at any depth of nesting, of Elixir strings, and of rsyslog. */
-const escaped = /\\+(?:u[0-9a-fA-F]{4}|x1[bB]|033|[nrte"'/])?|#0(?:33|12|11|15)/g;
+const escapeSequencePattern = /\\+(?:u[0-9a-fA-F]{4}|x1[bB]|033|[nrte"'/])?|#0(?:33|12|11|15)/g;
 
 const escapes: Readonly<Record<string, string>> = {
   n: '\n',
@@ -29,7 +29,7 @@ function unescaped(sequence: string): string {
 }
 
 /** ANSI sequences, colours whose escape character was lost or replaced when they were pasted, and other control characters. */
-const controls =
+const controlCodePattern =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it removes
   /\x1b\[[0-?]{0,32}[@-~]|\x1b\][^\x07\x1b]{0,512}|(?:\^\[|ESC|[\u241b\ufffd])?\[[\d;]{1,16}m|[\x00-\x08\x0b-\x1f\x7f-\x9f\u200b-\u200f\u202a-\u202e\u2066-\u2069\ufeff]/g;
 
@@ -59,8 +59,8 @@ const prefix = new RegExp(`(?:${prefixes.join('|')})[ \\t]{0,255}`, 'y');
 const dockerSuffix = '","stream":"std';
 
 export function cleanLine(line: string): CleanLine {
-  let text = line.includes('\\') || line.includes('#0') ? line.replace(escaped, unescaped) : line;
-  text = text.replace(controls, '').replace(/[‘’“”]/g, (quote) => ('‘’'.includes(quote) ? "'" : '"'));
+  let text = line.includes('\\') || line.includes('#0') ? line.replace(escapeSequencePattern, unescaped) : line;
+  text = text.replace(controlCodePattern, '').replace(/[‘’“”]/g, (quote) => ('‘’'.includes(quote) ? "'" : '"'));
   if (text.startsWith('{"log":"') && text.includes(dockerSuffix)) text = text.slice(0, text.lastIndexOf(dockerSuffix));
   text = text.trim();
   let source: string | undefined;

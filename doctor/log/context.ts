@@ -1,19 +1,19 @@
 /** Log lines that are not symptoms themselves, but help to choose among another line's causes. */
-import type { Log, LogLine, Sighting } from './log-line';
-import { hostOf, isShell, unnamed } from './node-names';
+import type { Log, LogLine, LogMatch } from './log-line';
+import { hostOf, isShell, nonDistributedName } from './node-names';
 
 /** The name of the node on which something was typed or logged: a prompt, Logger metadata, or the value of `node()`. */
 const ownName: LogLine = {
   forms: ['iex(<self>)', 'node=<self>', 'node": <self>', 'RELEASE_NODE=<self>', 'node() <node>', 'Node.self() <node>', 'Mnesia(<self>)'],
 };
 
-export const connected: LogLine = { forms: ['[libcluster:<word>] connected to <peer>', 'connected to <node>'] };
+export const connectedLine: LogLine = { forms: ['[libcluster:<word>] connected to <peer>', 'connected to <node>'] };
 
-export const disconnected: LogLine = { forms: ['[libcluster:<word>] disconnected from <peer>'] };
+export const disconnectedLine: LogLine = { forms: ['[libcluster:<word>] disconnected from <peer>'] };
 
 export const nodeDown: LogLine = { forms: ['nodedown', 'Node down', 'node down', 'noconnection'] };
 
-export const stopping: LogLine = { forms: ['SIGTERM received'] };
+export const sigtermLine: LogLine = { forms: ['SIGTERM received'] };
 
 export const gossip: LogLine = { forms: ['Strategy.Gossip', '[libcluster:gossip'] };
 
@@ -162,10 +162,10 @@ export const contextLines: readonly LogLine[] = [
   httpsListener,
   tlsAlert,
   ownName,
-  connected,
-  disconnected,
+  connectedLine,
+  disconnectedLine,
   nodeDown,
-  stopping,
+  sigtermLine,
   otpVersion,
   gossip,
   heardGossip,
@@ -185,11 +185,11 @@ export const contextLines: readonly LogLine[] = [
 ];
 
 /** The node that a line is about. */
-export const peerOf = ({ values }: Sighting): string | undefined => values.peer ?? values.node ?? values.erlang;
+export const peerOf = ({ values }: LogMatch): string | undefined => values.peer ?? values.node ?? values.erlang;
 
 export interface NamedNode {
   readonly name: string;
-  readonly seen: Sighting;
+  readonly seen: LogMatch;
 }
 
 const namesIn = (log: Log): readonly NamedNode[] =>
@@ -197,6 +197,6 @@ const namesIn = (log: Log): readonly NamedNode[] =>
 
 /** Returns the names that the logging nodes report for themselves, excluding remote shells and unnamed nodes. */
 export const ownNames = (log: Log): readonly NamedNode[] =>
-  namesIn(log).filter(({ name }) => hostOf(name) && name !== unnamed && !isShell(name));
+  namesIn(log).filter(({ name }) => hostOf(name) && name !== nonDistributedName && !isShell(name));
 
-export const unnamedNode = (log: Log): Sighting | undefined => namesIn(log).find(({ name }) => name === unnamed)?.seen;
+export const unnamedNode = (log: Log): LogMatch | undefined => namesIn(log).find(({ name }) => name === nonDistributedName)?.seen;

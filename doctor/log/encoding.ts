@@ -4,7 +4,7 @@
 export const headSize = 4096;
 
 /** Unsupported formats, by their magic bytes in hex. */
-const unreadable: readonly (readonly [magic: string, what: string])[] = [
+const unsupportedFormats: readonly (readonly [magic: string, what: string])[] = [
   ['504b0304', 'a zip archive. Unpack it, or pipe it in with `unzip -p`'],
   ['28b52ffd', 'compressed with zstd. Pipe it in with `zstdcat`'],
   ['fd377a585a00', 'compressed with xz. Pipe it in with `xzcat`'],
@@ -18,7 +18,7 @@ const unreadable: readonly (readonly [magic: string, what: string])[] = [
 export function logEncodingOf(bytes: Uint8Array): { readonly encoding: string } | { readonly reason: string } {
   const head = bytes.subarray(0, headSize);
   const start = [...head.subarray(0, 8)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
-  const format = unreadable.find(([magic]) => start.startsWith(magic));
+  const format = unsupportedFormats.find(([magic]) => start.startsWith(magic));
   if (format) return { reason: format[1] };
   if (start.startsWith('fffe')) return { encoding: 'utf-16le' };
   if (start.startsWith('feff')) return { encoding: 'utf-16be' };

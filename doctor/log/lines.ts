@@ -1,7 +1,7 @@
 /** Splits chunks of text into lines, in bounded memory. */
 
 /** A longer line is passed on in pieces, as if it were wrapped. */
-const longestPiece = 32_768;
+const maxPieceLength = 32_768;
 
 export interface LineSplitter {
   push(chunk: string): void;
@@ -17,8 +17,8 @@ export function createLineSplitter(onLine: (text: string, line: number) => void)
   function append(text: string): void {
     pending += text;
     let start = 0;
-    while (pending.length - start > longestPiece) {
-      const end = cutBefore(pending, start + longestPiece);
+    while (pending.length - start > maxPieceLength) {
+      const end = cutBefore(pending, start + maxPieceLength);
       onLine(pending.slice(start, end), line);
       start = end;
     }

@@ -18,17 +18,17 @@ export interface KnownLine extends LogLine {
   /** The causes that the line's text alone allows, most likely first. */
   readonly causes: readonly [string, ...string[]];
   /** Ranks the causes using the captured values and the rest of the log. Call it through `suspicionsOf`, which caps its confidence. */
-  suggests?(seen: Sighting, log: Log): readonly Suspicion[];
+  suggests?(seen: LogMatch, log: Log): readonly Suspicion[];
   /** Set if the line reports only an outcome. Its `possible` causes are dropped if another line explains the same symptom. */
   readonly isVague?: true;
   /** Advice on how to narrow down the cause, shown if none of the line's causes is certain. */
-  readonly leavesOpen?: string | ((seen: Sighting, log: Log) => string | undefined);
+  readonly leavesOpen?: string | ((seen: LogMatch, log: Log) => string | undefined);
   /** Whether the failure has ended. If so, the line suggests no cause and is not used as evidence. */
-  isOver?(seen: Sighting, log: Log): boolean;
+  isOver?(seen: LogMatch, log: Log): boolean;
 }
 
 /** All occurrences of a line that have the same values and source. */
-export interface Sighting {
+export interface LogMatch {
   /** The text captured by each template placeholder, unquoted. Secrets are not masked. */
   readonly values: Readonly<Record<string, string | undefined>>;
   /** The matched part of the line, with secrets masked. */
@@ -48,15 +48,15 @@ export interface Sighting {
 }
 
 export interface Log {
-  all(line: LogLine): readonly Sighting[];
+  all(line: LogLine): readonly LogMatch[];
   /** All matches, grouped by `source`. */
-  readonly bySource: ReadonlyMap<string, readonly Sighting[]>;
+  readonly bySource: ReadonlyMap<string, readonly LogMatch[]>;
   /** The cluster's current state. Absent without probe output. */
-  readonly present?: Present;
+  readonly present?: ProbedState;
 }
 
 /** The cluster as the probe found it, assumed to be more recent than the logs. */
-export interface Present {
+export interface ProbedState {
   readonly names: readonly string[];
   areLinked(a: string, b: string): boolean;
   /** Whether `from` reached epmd and the distribution port of `to`. */
@@ -68,7 +68,7 @@ export interface Suspicion {
   readonly cause: string;
   readonly likelihood: Likelihood;
   /** Other log matches that support this cause. */
-  readonly with: readonly Sighting[];
+  readonly with: readonly LogMatch[];
   /** The captured value that distinguishes this cause from the line's other causes. */
   readonly detail?: string | undefined;
   /** An inference from several lines, shown before them in the evidence. */
@@ -81,7 +81,7 @@ export interface Suspicion {
 
 const suspect =
   (likelihood: Likelihood) =>
-  (cause: string, ...support: readonly (Sighting | undefined)[]): Suspicion => ({
+  (cause: string, ...support: readonly (LogMatch | undefined)[]): Suspicion => ({
     cause,
     likelihood,
     with: support.filter((sighting) => sighting !== undefined),
@@ -91,13 +91,13 @@ export const certain = suspect('certain');
 export const likely = suspect('likely');
 export const possible = suspect('possible');
 
-export const shownBy = (detail: string | undefined, suspicion: Suspicion): Suspicion => ({ ...suspicion, detail });
+export const withDistinguishingValue = (detail: string | undefined, suspicion: Suspicion): Suspicion => ({ ...suspicion, detail });
 
 /**
  * Returns the causes that a matched line suggests. A cause is certain only if it is the line's only cause, or if a captured value or
  * another line singles it out. Without such support it is at most likely, and the line's other causes are listed after it.
  */
-export function suspicionsOf(line: KnownLine, seen: Sighting, log: Log): readonly Suspicion[] {
+export function suspicionsOf(line: KnownLine, seen: LogMatch, log: Log): readonly Suspicion[] {
   const { causes } = line;
   const claimed = line.suggests?.(seen, log) ?? causes.map((cause) => (causes.length === 1 ? certain : possible)(cause));
   const isUnfounded = ({ cause, likelihood, with: others, conclusion, detail }: Suspicion) =>
@@ -107,11 +107,11 @@ export function suspicionsOf(line: KnownLine, seen: Sighting, log: Log): readonl
     conclusion === undefined &&
     !Object.values(seen.values).includes(detail);
   const limited = claimed.map((one): Suspicion => (isUnfounded(one) ? { ...one, likelihood: 'likely' } : one));
-  return claimed[0] && isUnfounded(claimed[0]) ? before(causes, ...limited) : limited;
+  return claimed[0] && isUnfounded(claimed[0]) ? withRemainingCauses(causes, ...limited) : limited;
 }
 
 /** The suspicions, and then the rest of `causes` as possible. */
-export function before(causes: readonly string[], ...suspicions: readonly (Suspicion | undefined)[]): readonly Suspicion[] {
+export function withRemainingCauses(causes: readonly string[], ...suspicions: readonly (Suspicion | undefined)[]): readonly Suspicion[] {
   const first = suspicions.filter((one) => one !== undefined);
   return [...first, ...causes.filter((cause) => !first.some((one) => one.cause === cause)).map((cause) => possible(cause))];
 }
@@ -120,22 +120,27 @@ export function before(causes: readonly string[], ...suspicions: readonly (Suspi
  * Finds a match of `line`, such as a stack frame, at most `above` lines before or `below` lines after the first or last occurrence of
  * `seen`, in the same source.
  */
-export function beside(seen: Sighting, line: LogLine, log: Log, above: number, below: number): Sighting | undefined {
+export function findAdjacent(seen: LogMatch, line: LogLine, log: Log, above: number, below: number): LogMatch | undefined {
   const isClose = (at: number) => [seen.line, seen.lastLine].some((own) => at >= own - above && at <= own + below);
   return log.all(line).find((other) => other.source === seen.source && (isClose(other.line) || isClose(other.lastLine)));
 }
 
 /** Finds the first match of `line` from the same source within `distance` lines of `seen`. */
-export function near(seen: Sighting, line: LogLine, log: Log, distance = 40): Sighting | undefined {
+export function findNearby(seen: LogMatch, line: LogLine, log: Log, distance = 40): LogMatch | undefined {
   return log
     .all(line)
     .find((other) => other.source === seen.source && other.line <= seen.lastLine + distance && other.lastLine >= seen.line - distance);
 }
 
 /** Finds the first match of `line` that the same source logged after the last occurrence of `seen`. */
-export function after(seen: Sighting, line: LogLine, log: Log, matches: (other: Sighting) => boolean = () => true): Sighting | undefined {
+export function findLater(
+  seen: LogMatch,
+  line: LogLine,
+  log: Log,
+  matches: (other: LogMatch) => boolean = () => true,
+): LogMatch | undefined {
   return log.all(line).find((other) => other.source === seen.source && other.sequence > seen.sequence && matches(other));
 }
 
 /** Whether `earlier` may have been logged before `later`. Always true across files, whose order is unknown. */
-export const mayPrecede = (earlier: Sighting, later: Sighting): boolean => earlier.file !== later.file || earlier.line <= later.lastLine;
+export const mayPrecede = (earlier: LogMatch, later: LogMatch): boolean => earlier.file !== later.file || earlier.line <= later.lastLine;

@@ -1,6 +1,6 @@
 /** The parts of a node name, and what kind of host it has. */
 
-export const unnamed = 'nonode@nohost';
+export const nonDistributedName = 'nonode@nohost';
 
 export const baseOf = (node = ''): string => node.split('@')[0] ?? '';
 

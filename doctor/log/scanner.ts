@@ -3,18 +3,18 @@
 import { mask } from '../../core/text/mask';
 import { cleanLine } from './clean';
 import { createLineSplitter } from './lines';
-import type { Log, LogLine, Sighting } from './log-line';
-import { compileTemplate, longestMatch, type Match, type Template } from './template';
+import type { Log, LogLine, LogMatch } from './log-line';
+import { compileTemplate, type Match, maxMatchLength, type Template } from './template';
 import { elapsed, timeOf } from './time';
 
 /** The number of characters scanned per block. */
 const blockSize = 131_072;
 
 /** The maximum number of distinct matches kept per line pattern. */
-export const mostSightings = 500;
+export const maxMatchesPerPattern = 500;
 
 /** A repeating line has paused if the gap since its last occurrence exceeds both `seconds` and `intervals` times its mean interval. */
-const pause = { seconds: 30, intervals: 4 };
+const pauseThreshold = { seconds: 30, intervals: 4 };
 
 export interface Scanner {
   /** Ends the current input and begins another, whose lines count from 1. */
@@ -41,10 +41,10 @@ interface Row {
   readonly source: string;
 }
 
-type Counted = { -readonly [key in keyof Sighting]: Sighting[key] };
+type MutableLogMatch = { -readonly [key in keyof LogMatch]: LogMatch[key] };
 
 /** Copies a string, because a slice would keep the whole block that it came from in memory. */
-const copied = (text: string): string => [...text].join('');
+const detachedCopy = (text: string): string => [...text].join('');
 
 interface Patterns {
   /** Matches wherever a form may begin. */
@@ -52,7 +52,7 @@ interface Patterns {
   readonly byFirstChar: ReadonlyMap<string, readonly { readonly line: LogLine; readonly template: Template }[]>;
 }
 
-const compiled = new WeakMap<readonly LogLine[], Patterns>();
+const patternCache = new WeakMap<readonly LogLine[], Patterns>();
 
 /** Builds one regex from many pattern sequences. Common prefixes are merged as in a trie, so additional sequences cost little. */
 function anyOf(sequences: readonly (readonly string[])[]): string {
@@ -73,17 +73,17 @@ function patternsOf(known: readonly LogLine[]): Patterns {
   return { starts, byFirstChar };
 }
 
-function hasPaused({ time, lastTime, count }: Sighting, now: number | undefined): boolean {
+function hasPaused({ time, lastTime, count }: LogMatch, now: number | undefined): boolean {
   const interval = elapsed(time, lastTime) / (count - 1);
-  return interval > 0 && elapsed(lastTime, now) > Math.max(pause.seconds, pause.intervals * interval);
+  return interval > 0 && elapsed(lastTime, now) > Math.max(pauseThreshold.seconds, pauseThreshold.intervals * interval);
 }
 
 export function createScanner(known: readonly LogLine[]): Scanner {
-  const patterns = compiled.get(known) ?? patternsOf(known);
-  compiled.set(known, patterns);
+  const patterns = patternCache.get(known) ?? patternsOf(known);
+  patternCache.set(known, patterns);
   const { starts, byFirstChar } = patterns;
 
-  const sightings = new Map(known.map((line) => [line, new Map<string, Counted>()]));
+  const sightings = new Map(known.map((line) => [line, new Map<string, MutableLogMatch>()]));
   /** The end offset in `rows` of each pattern's last match, so that two forms of one line do not count the same text. */
   const matchedUpTo = new Map<LogLine, number>();
   let isTruncated = false;
@@ -115,7 +115,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     hasLogs ||= timeOf(raw) !== undefined;
     rows.push({ text: clean.text, raw, line, source });
     size += clean.text.length + 1;
-    if (size >= blockSize) scan(longestMatch);
+    if (size >= blockSize) scan(maxMatchLength);
   }
 
   /** Searches all rows but the last ones, which hold at least `lookahead` characters and stay for the next block. */
@@ -158,15 +158,15 @@ export function createScanner(known: readonly LogLine[]): Scanner {
       earlier.count++;
       earlier.sequence = sequence;
       earlier.lastLine = row.line;
-    } else if (seen.size >= mostSightings) isTruncated ||= 'causes' in line;
+    } else if (seen.size >= maxMatchesPerPattern) isTruncated ||= 'causes' in line;
     else {
-      const values = Object.fromEntries(Object.entries(match.values).map(([hole, value]) => [hole, copied(value)]));
-      const text = copied(mask(match.shown()));
-      seen.set(copied(key), {
+      const values = Object.fromEntries(Object.entries(match.values).map(([hole, value]) => [hole, detachedCopy(value)]));
+      const text = detachedCopy(mask(match.shown()));
+      seen.set(detachedCopy(key), {
         values,
         text,
         file,
-        source: copied(row.source),
+        source: detachedCopy(row.source),
         line: row.line,
         lastLine: row.line,
         count: 1,
@@ -194,7 +194,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     finish() {
       flush();
       const lists = new Map([...sightings].map(([line, seen]) => [line, [...seen.values()]]));
-      const bySource = new Map<string, Sighting[]>();
+      const bySource = new Map<string, LogMatch[]>();
       for (const seen of [...lists.values()].flat()) if (!bySource.get(seen.source)?.push(seen)) bySource.set(seen.source, [seen]);
       return { all: (line) => lists.get(line) ?? [], bySource, isTruncated, hasLogs, ...counts };
     },

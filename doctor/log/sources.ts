@@ -23,7 +23,7 @@ function namesBySource({ bySource }: Log): ReadonlyMap<string, Names> {
 }
 
 /** Whether `source` can be the log of `node`. */
-export function mayBe(source: string, node: string | undefined, log: Log): boolean {
+export function mayBeLogOf(source: string, node: string | undefined, log: Log): boolean {
   const names = namesBySource(log).get(source);
   if (!names || node === undefined) return false;
   return names.own.size > 0 ? names.own.has(node) : names.peers.size > 0 && !names.peers.has(node);
@@ -31,4 +31,4 @@ export function mayBe(source: string, node: string | undefined, log: Log): boole
 
 /** The other sources that can be the log of `peer`. */
 export const sourcesOf = (peer: string | undefined, except: string, log: Log): readonly string[] =>
-  [...log.bySource.keys()].filter((source) => source !== except && mayBe(source, peer, log));
+  [...log.bySource.keys()].filter((source) => source !== except && mayBeLogOf(source, peer, log));

@@ -5,7 +5,7 @@ import { hypotheses } from '../causes';
 import type { Likelihood, Observation } from '../diagnosis';
 import type { Placeholders } from '../placeholders';
 import { peerOf } from './context';
-import { type KnownLine, type Log, type LogLine, type Sighting, type Suspicion, suspicionsOf } from './log-line';
+import { type KnownLine, type Log, type LogLine, type LogMatch, type Suspicion, suspicionsOf } from './log-line';
 import { hostOf } from './node-names';
 
 /** A cause with its support, before it is ranked. */
@@ -24,11 +24,11 @@ export const compareSuspects = (a: Suspect, b: Suspect): number =>
   likelihoods.indexOf(a.likelihood) - likelihoods.indexOf(b.likelihood) || a.order - b.order;
 
 /** The maximum number of log lines shown for one cause. */
-const mostEvidence = 5;
+const maxEvidenceLines = 5;
 
-interface Reading {
+interface InterpretedMatch {
   readonly line: KnownLine;
-  readonly seen: Sighting;
+  readonly seen: LogMatch;
   readonly suspicions: readonly Suspicion[];
 }
 
@@ -36,10 +36,10 @@ const symptomOf = ({ cause }: Suspicion): string | undefined => hypotheses.get(c
 
 const isGuess = ({ likelihood }: Suspicion): boolean => likelihood === 'possible';
 
-function readingsOf(whole: Log, lines: readonly KnownLine[]): readonly Reading[] {
+function interpretMatches(whole: Log, lines: readonly KnownLine[]): readonly InterpretedMatch[] {
   const read = (log: Log) =>
     lines.flatMap((line) => log.all(line).map((seen) => ({ line, seen, suspicions: suspicionsOf(line, seen, log) })));
-  const lasting = new Map<LogLine, readonly Sighting[]>(
+  const lasting = new Map<LogLine, readonly LogMatch[]>(
     lines.map((line) => [line, whole.all(line).filter((seen) => !line.isOver?.(seen, whole))]),
   );
   const current = read({ ...whole, all: (line) => lasting.get(line) ?? whole.all(line) }).filter(({ suspicions }) =>
@@ -57,7 +57,7 @@ function readingsOf(whole: Log, lines: readonly KnownLine[]): readonly Reading[]
 }
 
 /** Advice on narrowing down a cause, shown while at least one of `guesses` remains unconfirmed. */
-export interface Question {
+export interface OpenQuestion {
   readonly text: string;
   readonly guesses: readonly string[];
 }
@@ -65,10 +65,10 @@ export interface Question {
 export function suspectsIn(
   log: Log,
   lines: readonly KnownLine[],
-): { readonly suspects: readonly Suspect[]; readonly open: readonly Question[] } {
-  const open: Question[] = [];
-  const suggested = new Map<string, { readonly suspect: Suspect; readonly line: KnownLine; readonly support: readonly Sighting[] }[]>();
-  for (const { line, seen, suspicions } of readingsOf(log, lines)) {
+): { readonly suspects: readonly Suspect[]; readonly open: readonly OpenQuestion[] } {
+  const open: OpenQuestion[] = [];
+  const suggested = new Map<string, { readonly suspect: Suspect; readonly line: KnownLine; readonly support: readonly LogMatch[] }[]>();
+  for (const { line, seen, suspicions } of interpretMatches(log, lines)) {
     const isSettled = suspicions.some(({ likelihood }) => likelihood === 'certain');
     const guesses = isSettled ? [] : suspicions.filter(isGuess).map(({ cause }) => cause);
     const text = guesses.length > 0 && (typeof line.leavesOpen === 'function' ? line.leavesOpen(seen, log) : line.leavesOpen);
@@ -91,20 +91,20 @@ export function suspectsIn(
     const strongest = list.filter(({ suspect }) => suspect.likelihood === best.suspect.likelihood);
     // Show one match of each line pattern before further matches of the same pattern.
     const firsts = [...new Set(strongest.map(({ line }) => line))].flatMap((kind) => strongest.find(({ line }) => line === kind) ?? []);
-    const shown = [...new Set([...firsts, ...strongest].flatMap(({ support }) => support))].slice(0, mostEvidence);
+    const shown = [...new Set([...firsts, ...strongest].flatMap(({ support }) => support))].slice(0, maxEvidenceLines);
     const placeholders = Object.assign({}, ...firsts.map(({ suspect }) => suspect.placeholders).reverse());
     return [{ ...best.suspect, placeholders, evidence: [...best.suspect.evidence, ...shown.sort(byPosition).map(observationOf)] }];
   });
   return { suspects, open };
 }
 
-const byPosition = (a: Sighting, b: Sighting): number => (a.file ?? '').localeCompare(b.file ?? '') || a.line - b.line;
+const byPosition = (a: LogMatch, b: LogMatch): number => (a.file ?? '').localeCompare(b.file ?? '') || a.line - b.line;
 
-function observationOf({ text, line, count, file }: Sighting): Observation {
+function observationOf({ text, line, count, file }: LogMatch): Observation {
   return { text, log: { line, count, ...(file !== undefined && { file }) } };
 }
 
-function placeholdersOf(seen: Sighting): Placeholders {
+function placeholdersOf(seen: LogMatch): Placeholders {
   const { host = hostOf(peerOf(seen)), port, service, namespace, account, resource, module } = seen.values;
   const all = {
     PEER: peerOf(seen),

@@ -12,31 +12,32 @@
  */
 
 /** No template matches more characters than this. */
-export const longestMatch = 4096;
+export const maxMatchLength = 4096;
 
 /** The maximum prefix length per template. Keeps the combined prefix regex small enough for V8 to optimize. */
-const longestStart = 12;
+const maxPrefixLength = 12;
 
-const escaped = (char: string): string => char.replace(/[\\^$.*+?()[\]{}|/]/, '\\$&');
+const escapeRegExpChar = (char: string): string => char.replace(/[\\^$.*+?()[\]{}|/]/, '\\$&');
 
 /** Matches optional stray spaces. The lookbehind prevents overlap with a space in the template, which would multiply backtracking. */
 const straySpaces = String.raw`(?:(?<=\S)[^\S\n]{1,4})?`;
 
 /** Allows a line break after each character. */
-const wrapped = (literal: string): string => [...literal].map((char) => `${escaped(char)}\\n?`).join('');
+const allowingLineBreaks = (literal: string): string => [...literal].map((char) => `${escapeRegExpChar(char)}\\n?`).join('');
 
 /** Matches an unquoted run of `chars`. It may wrap onto the next line only if more of the template follows to mark its end. */
-const run = (chars: string, isLast: boolean): string => (isLast ? `[${chars}]{1,255}` : `[\\n${chars}]{1,255}?`);
-const quoted = String.raw`(?:~\n?c\n?|:\s?)?["']{1,2}[^"' ]{0,255}["']{1,2}`;
+const unquotedRun = (chars: string, isLast: boolean): string => (isLast ? `[${chars}]{1,255}` : `[\\n${chars}]{1,255}?`);
+const quotedTextPattern = String.raw`(?:~\n?c\n?|:\s?)?["']{1,2}[^"' ]{0,255}["']{1,2}`;
 const quotedNode = `["']{1,2}[^"' @]{0,255}@[^"' ]{0,255}["']{1,2}`;
 
 type Hole = (isLast: boolean) => string;
 
 /** Matches an unquoted node name, allowing a line break before or right after the `@`. */
-const bareNode: Hole = (isLast) => `[\\w-]{1,255}(?:\\n[\\w-]{0,255})?@\\n?${run(String.raw`\w.:%-`, isLast)}`;
-const name: Hole = (isLast) => `${quoted}|:?\\n?(?:${wrapped('nonode@nohost')}|${bareNode(isLast)}|${run(String.raw`\w.@:%/-`, isLast)})`;
-const word: Hole = (isLast) => `${quoted}|:?${run(String.raw`\w.-`, isLast)}`;
-const number: Hole = (isLast) => run(String.raw`\d`, isLast);
+const bareNode: Hole = (isLast) => `[\\w-]{1,255}(?:\\n[\\w-]{0,255})?@\\n?${unquotedRun(String.raw`\w.:%-`, isLast)}`;
+const name: Hole = (isLast) =>
+  `${quotedTextPattern}|:?\\n?(?:${allowingLineBreaks('nonode@nohost')}|${bareNode(isLast)}|${unquotedRun(String.raw`\w.@:%/-`, isLast)})`;
+const word: Hole = (isLast) => `${quotedTextPattern}|:?${unquotedRun(String.raw`\w.-`, isLast)}`;
+const number: Hole = (isLast) => unquotedRun(String.raw`\d`, isLast);
 
 const holes: Readonly<Record<string, Hole>> = {
   peer: name,
@@ -47,13 +48,13 @@ const holes: Readonly<Record<string, Hole>> = {
   service: name,
   account: word,
   /** Only a node name written as an Elixir atom. Use it for wordings that other programs log too. */
-  node: (isLast) => `:\\n?(?: ?${quotedNode}|${wrapped('nonode@nohost')}|${bareNode(isLast)})`,
+  node: (isLast) => `:\\n?(?: ?${quotedNode}|${allowingLineBreaks('nonode@nohost')}|${bareNode(isLast)})`,
   /** A node name in Elixir or Erlang notation. */
   erlang: (isLast) => `:?\\n?(?:${quotedNode}|${bareNode(isLast)})`,
   word,
   reason: word,
   /** An atom but never a string, which could be a secret token. */
-  module: (isLast) => `(?::\\n?"|')[^"' ]{0,255}["']|:?${run(String.raw`\w.`, isLast)}`,
+  module: (isLast) => `(?::\\n?"|')[^"' ]{0,255}["']|:?${unquotedRun(String.raw`\w.`, isLast)}`,
   /** Only an Elixir alias or atom. Use it for wordings that other programs log too. */
   alias: () => String.raw`[A-Z:][\w.]{0,255}`,
   resource: word,
@@ -68,7 +69,7 @@ const holes: Readonly<Record<string, Hole>> = {
 };
 
 /** Placeholders whose values differ in every occurrence. They are displayed but not captured, so the occurrences are grouped. */
-const unkept: ReadonlySet<string> = new Set(['remote', 'amount']);
+const uncapturedHoles: ReadonlySet<string> = new Set(['remote', 'amount']);
 
 export interface Template {
   /** Regex fragments that, concatenated, match the template's prefix. */
@@ -92,12 +93,12 @@ interface Part {
   show(matched: string): string;
 }
 
-const unwrapped = (text: string): string => text.replaceAll('\n', '');
+const withoutLineBreaks = (text: string): string => text.replaceAll('\n', '');
 
 function literal(token: string): Part {
   const chars = [...token].map((char, index, all) => {
     const gap = /\w\w/.test(`${all[index - 1]}${char}`) ? '\\s?' : '\\s{0,4}';
-    return `${index === 0 ? '' : gap}${escaped(char)}${index === all.length - 1 ? '\\n?' : ''}`;
+    return `${index === 0 ? '' : gap}${escapeRegExpChar(char)}${index === all.length - 1 ? '\\n?' : ''}`;
   });
   return { pattern: chars.join(''), chars, show: () => token };
 }
@@ -106,15 +107,15 @@ function partOf(token: string, isLast: boolean): Part {
   if (token === ' ') return { pattern: String.raw`\s{0,120}`, show: (matched) => matched && ' ' };
   if (token === '…')
     return { pattern: String.raw`(?:(?!\(EXIT\))[^]){0,600}?`, show: (matched) => (matched.trim() === '' ? matched && ' ' : ' … ') };
-  if (token === '"' || token === "'") return { pattern: `["']{0,2}\\n?`, show: unwrapped };
+  if (token === '"' || token === "'") return { pattern: `["']{0,2}\\n?`, show: withoutLineBreaks };
   if (token === '^') return { pattern: '(?<![^\\n"])', show: () => '' };
   if (token === '$') return { pattern: '(?:(?<=\\n)|(?![^\\n"]))', show: () => '' };
-  if (token === ':') return { pattern: ':?\\n?', show: unwrapped };
+  if (token === ':') return { pattern: ':?\\n?', show: withoutLineBreaks };
   const hole = /^<([a-z]+)>$/.exec(token)?.[1];
   if (hole === undefined) return literal(token);
   const pattern = holes[hole]?.(isLast);
   if (pattern === undefined) throw new Error(`Unknown hole \`${token}\`.`);
-  return { pattern: `(?:${pattern})${isLast ? '' : '\\n?'}`, hole, show: unwrapped };
+  return { pattern: `(?:${pattern})${isLast ? '' : '\\n?'}`, hole, show: withoutLineBreaks };
 }
 
 function unquoted(text: string): string {
@@ -145,7 +146,7 @@ export function compileTemplate(template: string): Template {
   return {
     start: leading
       .flatMap(({ pattern, chars = [pattern] }, index) => [`${gaps[index]}${chars[0]}`, ...chars.slice(1)])
-      .slice(0, longestStart),
+      .slice(0, maxPrefixLength),
     firstChar: template.replace('^', '').charAt(0),
     matchAt(text, offset) {
       regex.lastIndex = offset;
@@ -153,7 +154,7 @@ export function compileTemplate(template: string): Template {
       if (!match) return undefined;
       const values: Record<string, string> = {};
       parts.forEach(({ hole }, index) => {
-        if (hole !== undefined && !unkept.has(hole)) values[hole] = unquoted(unwrapped(match[index + 1] ?? ''));
+        if (hole !== undefined && !uncapturedHoles.has(hole)) values[hole] = unquoted(withoutLineBreaks(match[index + 1] ?? ''));
       });
       const shown = () => {
         // Include a preceding `{`, `'` or `:` that opens the template's first atom or tuple.

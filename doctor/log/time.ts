@@ -1,6 +1,6 @@
 /** The time of a log line. Dates and zones are ignored, so times are only compared within half a day. */
 
-const day = 86_400;
+const secondsPerDay = 86_400;
 
 /** Matches `HH:MM:SS` with an optional fraction, but not inside an IPv6 address. */
 const clockTime = /(?<![\d:])([01]\d|2[0-3]):([0-5]\d):([0-5]\d)(?:[.,](\d{1,9}))?(?![\d:a-f])/;
@@ -13,5 +13,5 @@ export function timeOf(line: string): number | undefined {
 
 /** In seconds. `NaN`, which fails every comparison, if either time is unknown. */
 export function elapsed(from: number | undefined, to: number | undefined): number {
-  return from === undefined || to === undefined ? Number.NaN : ((to - from + 1.5 * day) % day) - day / 2;
+  return from === undefined || to === undefined ? Number.NaN : ((to - from + 1.5 * secondsPerDay) % secondsPerDay) - secondsPerDay / 2;
 }

@@ -1,7 +1,8 @@
 /** Detects clock skew between nodes beyond the measurement error. */
+
+import { certain, type ProbeClue } from './clue';
 import type { Cluster } from './cluster';
 import type { ClockSample } from './report';
-import { certain, type Sign } from './sign';
 
 /** Clocks under NTP are within some tens of milliseconds. */
 const toleranceMs = 500;
@@ -36,7 +37,7 @@ export function skewsOf({ reports, member }: Cluster): readonly Skew[] {
 
 export const describeOffset = ({ offset }: Skew): string => `${(Math.abs(offset) / 1000).toFixed(1)} s ${offset > 0 ? 'ahead' : 'behind'}`;
 
-export function clockSigns(cluster: Cluster): readonly Sign[] {
+export function clockClues(cluster: Cluster): readonly ProbeClue[] {
   return skewsOf(cluster).map((skew) => {
     const what = skew.clock === 'os' ? 'The clock' : 'The Erlang system time, but not the OS clock,';
     const relation = `${describeOffset(skew)}${skew.offset > 0 ? ' of' : ''} that of ${skew.reference}`;

@@ -1,7 +1,7 @@
 /** The cluster that several runs of the probe describe together: its members, and which of them are connected. */
-import { baseOf, hostOf, isAddress, isIpv6, isShell, unnamed } from '../log/node-names';
+import { baseOf, hostOf, isAddress, isIpv6, isShell, nonDistributedName } from '../log/node-names';
 import { cannotOpenSockets } from './limits';
-import type { Answer, Distribution, Reach, Report, Topology } from './report';
+import type { DialResult, Distribution, NodeResponse, Report, Topology } from './report';
 
 export interface Cluster {
   readonly reports: readonly Report[];
@@ -11,7 +11,7 @@ export interface Cluster {
   readonly members: readonly Member[];
   readonly member: (name: string) => Member | undefined;
   /** Each queried node's response, merged from the latest value of each part across runs. A struggling node may return only some parts. */
-  readonly answers: readonly Answer[];
+  readonly answers: readonly NodeResponse[];
   /** For each member whose answer timed out, the runs that waited for it. */
   readonly silent: ReadonlyMap<string, readonly Report[]>;
   /** Connected nodes that are not members. */
@@ -20,7 +20,7 @@ export interface Cluster {
   readonly misnamed: ReadonlyMap<string, string>;
 }
 
-export interface Member extends Answer {
+export interface Member extends NodeResponse {
   readonly distribution: Distribution;
   /** The nodes that it is connected to, visible or hidden. */
   readonly peers: ReadonlySet<string>;
@@ -36,7 +36,7 @@ const platformApplications = new Set(
    syntax_tools tools wx`.split(/\s+/),
 );
 
-const ownApplications = ({ applications }: Answer): readonly string[] =>
+const ownApplications = ({ applications }: NodeResponse): readonly string[] =>
   [...(applications?.keys() ?? [])].filter((name) => !platformApplications.has(name)).sort();
 
 export const usesIpv6 = ({ distribution }: Member): boolean => distribution.protocol.startsWith('inet6');
@@ -50,8 +50,8 @@ export function runSameApplication(a: Member, b: Member): boolean {
 export function clusterOf(reports: readonly Report[]): Cluster {
   const answered = new Map<string, Member>();
   const waiting = new Map<string, Report[]>();
-  const parts = new Map<string, Answer>();
-  for (const report of reports.filter(({ node }) => node !== unnamed)) {
+  const parts = new Map<string, NodeResponse>();
+  for (const report of reports.filter(({ node }) => node !== nonDistributedName)) {
     for (const answer of report.answers) {
       parts.set(answer.node, { ...parts.get(answer.node), ...answer });
       if (answer.distribution) answered.set(answer.node, memberOf(answer, answer.distribution));
@@ -62,7 +62,7 @@ export function clusterOf(reports: readonly Report[]): Cluster {
   }
 
   const all = [...answered.values()];
-  const probed = new Set(reports.map(({ node }) => node).filter((node) => node !== unnamed));
+  const probed = new Set(reports.map(({ node }) => node).filter((node) => node !== nonDistributedName));
   const listed = new Set(all.flatMap((member) => [...member.dials, ...replicasOf(member)]));
   const visible = new Set(all.flatMap(({ distribution }) => distribution.visible));
   const servers = all.filter((member) => ownApplications(member).length > 0);
@@ -117,10 +117,10 @@ function misnamedAmong(members: readonly Member[], connected: ReadonlySet<string
   return meant;
 }
 
-export const reachOf = ({ reach }: Member, name: string): Reach | undefined => reach?.find(({ peer }) => peer === name);
+export const dialResultOf = ({ reach }: Member, name: string): DialResult | undefined => reach?.find(({ peer }) => peer === name);
 
 export function reaches(member: Member | undefined, name: string): boolean {
-  const reach = member && reachOf(member, name);
+  const reach = member && dialResultOf(member, name);
   return reach !== undefined && reach.failed === undefined;
 }
 
@@ -129,8 +129,10 @@ export function listensElsewhere({ node, distribution: { listensOn } }: Member):
   return listensOn !== undefined && !['0.0.0.0', '::', host].includes(listensOn) && isAddress(host);
 }
 
-function memberOf(answer: Answer, distribution: Distribution): Member {
-  const topologies = answer.discovery?.topologies.map((topology) => inOwnFamily(topology, distribution.protocol.startsWith('inet6')));
+function memberOf(answer: NodeResponse, distribution: Distribution): Member {
+  const topologies = answer.discovery?.topologies.map((topology) =>
+    inOwnAddressFamily(topology, distribution.protocol.startsWith('inet6')),
+  );
   const { epmd, reach, ...withoutSockets } = answer;
   return {
     ...(cannotOpenSockets(answer) ? { ...withoutSockets, ...(epmd?.names && { epmd }) } : answer),
@@ -142,12 +144,13 @@ function memberOf(answer: Answer, distribution: Distribution): Member {
 }
 
 /** With both A and AAAA records, DNS gives each node twice, and only one of the two names exists. */
-function inOwnFamily(topology: Topology, ipv6: boolean): Topology {
+function inOwnAddressFamily(topology: Topology, ipv6: boolean): Topology {
   const usable = topology.nodes?.filter((name) => isIpv6(hostOf(name)) === ipv6);
   return topology.query !== undefined && usable?.length ? { ...topology, nodes: usable } : topology;
 }
 
-export const raNodesOf = ({ ra = [] }: Answer): readonly string[] => ra.flatMap(({ members = [] }) => members.map(({ node }) => node));
+export const raNodesOf = ({ ra = [] }: NodeResponse): readonly string[] =>
+  ra.flatMap(({ members = [] }) => members.map(({ node }) => node));
 
 const replicasOf = (member: Member): readonly string[] =>
   [...(member.mnesia?.members ?? []), ...raNodesOf(member)].filter((node) => node !== member.node);
@@ -157,7 +160,7 @@ export const areLinked = (cluster: Cluster, a: string, b: string): boolean =>
   cluster.member(a)?.peers.has(b) === true || cluster.member(b)?.peers.has(a) === true;
 
 /** Counts the members that a node is connected to. A name in `misnamed` is first resolved to the actual node. */
-export function linksOf(cluster: Cluster, name: string): number {
+export function linkCountOf(cluster: Cluster, name: string): number {
   const node = cluster.misnamed.get(name) ?? name;
   return cluster.names.filter((other) => areLinked(cluster, node, other)).length;
 }

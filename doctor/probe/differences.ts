@@ -1,9 +1,10 @@
 /** Ports and settings in which two nodes that are not connected differ. */
+
+import { certain, groupBy, likely, namesOf, type ProbeClue } from './clue';
 import { areLinked, type Cluster, type Member, pairsOf, reaches } from './cluster';
-import { certain, groupBy, likely, namesOf, type Sign } from './sign';
 
 /** Without epmd, a node dials one fixed port on every peer. */
-export function wrongPort({ node, epmd }: Member, peer: Member): readonly Sign[] {
+export function wrongPort({ node, epmd }: Member, peer: Member): readonly ProbeClue[] {
   const [dialled, listening] = [epmd?.dials, peer.epmd?.listens ?? peer.epmd?.dials];
   if (dialled === undefined || listening === undefined || dialled === listening) return [];
   const text = `${node} runs without epmd and dials port ${dialled}, but ${peer.node} listens on port ${listening}.`;
@@ -13,19 +14,19 @@ export function wrongPort({ node, epmd }: Member, peer: Member): readonly Sign[]
 function settingsOf({ settings, distribution, epmd }: Member): ReadonlyMap<string, string> | undefined {
   if (!settings) return undefined;
   // epmd tells each node's port to its peers. A custom module may assume that all have the same.
-  const port = epmd && !epmd.isUsed && epmd.listens !== undefined ? [[listeningPort, String(epmd.listens)] as const] : [];
+  const port = epmd && !epmd.isUsed && epmd.listens !== undefined ? [[listeningPortLabel, String(epmd.listens)] as const] : [];
   return new Map([...settings, ['-proto_dist', distribution.protocol], ...port]);
 }
 
-const listeningPort = 'The distribution port';
+const listeningPortLabel = 'The distribution port';
 
-const isAboutPort = (name: string): boolean => name === listeningPort || /^inet_dist_listen_m(?:in|ax)$/.test(name);
+const isAboutPort = (name: string): boolean => name === listeningPortLabel || /^inet_dist_listen_m(?:in|ax)$/.test(name);
 
 /**
  * Reports the settings in which `a` and the outlier `b` differ. Skips a setting that also differs between two connected nodes, which proves
  * it harmless.
  */
-export function differingSettings(a: Member, b: Member, cluster: Cluster): readonly Sign[] {
+export function differingSettings(a: Member, b: Member, cluster: Cluster): readonly ProbeClue[] {
   const [first, second] = [settingsOf(a), settingsOf(b)];
   if (!first || !second) return [];
   const arePortsOpen = reaches(a, b.node) && reaches(b, a.node);
@@ -44,7 +45,7 @@ export function differingSettings(a: Member, b: Member, cluster: Cluster): reado
     );
     if (isHarmless) return [];
     const text = `${name} is ${groups.map(([value, nodes]) => `${value} on ${namesOf(nodes)}`).join('; ')}.`;
-    const setting = name === listeningPort ? 'inet_dist_listen_min' : name.replace(/^[-+]/, '');
+    const setting = name === listeningPortLabel ? 'inet_dist_listen_min' : name.replace(/^[-+]/, '');
     return [{ ...likely('distribution-settings-differ', text, b.node), setting }];
   });
 }

@@ -1,14 +1,14 @@
 /** Drops or demotes causes from logs and project files that the probe's output contradicts. */
-import { connected } from '../log/context';
+import { connectedLine } from '../log/context';
 import { wrongCookie } from '../log/known/handshake';
 import type { Log } from '../log/log-line';
 import type { Suspect } from '../log/suspects';
-import { areLinked, type Cluster, pairsOf, reaches, reachOf } from './cluster';
+import { areLinked, type Cluster, dialResultOf, pairsOf, reaches } from './cluster';
 import { absentFrom } from './views';
 import { causesInEpmd, runsWithoutEpmd } from './without-epmd';
 
 /** Causes that the probe itself would report for any node that responded. */
-const readFromNodes: ReadonlySet<string> = new Set([
+const causesVisibleToProbe: ReadonlySet<string> = new Set([
   'tick-times-differ',
   'short-name-dials-long',
   'long-name-dials-short',
@@ -28,10 +28,10 @@ const readFromNodes: ReadonlySet<string> = new Set([
 ]);
 
 /** Causes that are ruled out if the peer's epmd and distribution port are reachable. */
-const seenByDialling: ReadonlySet<string> = new Set(['port-blocked', 'peer-not-in-epmd', 'epmd-unreachable', 'host-does-not-resolve']);
+const reachabilityCauses: ReadonlySet<string> = new Set(['port-blocked', 'peer-not-in-epmd', 'epmd-unreachable', 'host-does-not-resolve']);
 
 /** Causes that are ruled out if the mesh is complete. */
-const keepNodesApart: ReadonlySet<string> = new Set([
+const meshBlockingCauses: ReadonlySet<string> = new Set([
   'cookies-differ',
   'cookie-read-as-flag',
   'tls-distribution-mismatch',
@@ -41,7 +41,7 @@ const keepNodesApart: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether Mnesia runs on all its nodes, and each counts all others as running. */
-export function isMnesiaWhole({ members, member }: Cluster): boolean {
+export function isMnesiaFullyJoined({ members, member }: Cluster): boolean {
   const replicas = members.flatMap(({ mnesia }) => (mnesia?.status === 'running' ? [mnesia] : []));
   const isJoined = ({ members: listed, running }: (typeof replicas)[number]) =>
     listed.length > 1 && listed.every((name) => running.includes(name) && member(name)?.mnesia?.status === 'running');
@@ -49,8 +49,8 @@ export function isMnesiaWhole({ members, member }: Cluster): boolean {
 }
 
 /** Demotes `cookies-differ`, which the probe infers only by elimination, if the logs of all nodes show connections and no rejection. */
-export function withoutUnlogged(probed: readonly Suspect[], log: Log, { names }: Cluster): readonly Suspect[] {
-  const sources = new Set(log.all(connected).map(({ source }) => source));
+export function demoteUnloggedCookieMismatch(probed: readonly Suspect[], log: Log, { names }: Cluster): readonly Suspect[] {
+  const sources = new Set(log.all(connectedLine).map(({ source }) => source));
   if (sources.size < names.length - 1 || log.bySource.size < names.length || log.all(wrongCookie).length > 0) return probed;
   return probed.map((suspect) => (suspect.id === 'cookies-differ' ? { ...suspect, likelihood: 'possible' } : suspect));
 }
@@ -65,18 +65,25 @@ export function withoutDisproved(suspects: readonly Suspect[], probed: readonly 
     const own = probed.find((other) => other.id === id);
     const isLogged = evidence.some(({ log }) => log);
     if (own)
-      return [own.likelihood === 'possible' && !isLogged && readFromNodes.has(id) ? { ...suspect, likelihood: own.likelihood } : suspect];
-    if (id === 'mnesia-diverged') return isMnesiaWhole(cluster) ? [] : [suspect];
+      return [
+        own.likelihood === 'possible' && !isLogged && causesVisibleToProbe.has(id) ? { ...suspect, likelihood: own.likelihood } : suspect,
+      ];
+    if (id === 'mnesia-diverged') return isMnesiaFullyJoined(cluster) ? [] : [suspect];
     if (likelihood === 'certain') return [suspect];
     if (causesInEpmd.has(id) && runsWithoutEpmd(cluster)) return [];
     const peer = placeholders.PEER;
     // The probe has dialled this absent node, and lists the remaining guesses itself.
-    const wasDialled = peer !== undefined && !names.includes(peer) && members.some((other) => reachOf(other, peer));
-    if (wasDialled && likelihood === 'possible' && [readFromNodes, seenByDialling, keepNodesApart].some((ids) => ids.has(id))) return [];
+    const wasDialled = peer !== undefined && !names.includes(peer) && members.some((other) => dialResultOf(other, peer));
+    if (
+      wasDialled &&
+      likelihood === 'possible' &&
+      [causesVisibleToProbe, reachabilityCauses, meshBlockingCauses].some((ids) => ids.has(id))
+    )
+      return [];
     const isSeen = peer === undefined ? hasAll : member(peer) !== undefined && members.length > 1;
-    if (readFromNodes.has(id)) return isSeen ? [] : [isLogged ? suspect : { ...suspect, likelihood: 'possible' as const }];
+    if (causesVisibleToProbe.has(id)) return isSeen ? [] : [isLogged ? suspect : { ...suspect, likelihood: 'possible' as const }];
     const others = members.filter(({ node }) => node !== peer);
-    if (seenByDialling.has(id) && peer !== undefined && others.length > 0 && others.every((other) => reaches(other, peer))) return [];
-    return keepNodesApart.has(id) && isMeshed && isSeen ? [] : [suspect];
+    if (reachabilityCauses.has(id) && peer !== undefined && others.length > 0 && others.every((other) => reaches(other, peer))) return [];
+    return meshBlockingCauses.has(id) && isMeshed && isSeen ? [] : [suspect];
   });
 }

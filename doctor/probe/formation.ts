@@ -1,8 +1,8 @@
 /** Compares the running nodes with the project's deployment files. */
 import type { Deployment, Fact, Formation } from '../../core/project/formation/model';
 import { baseOf } from '../log/node-names';
+import { groupBy, likely, namesOf, type ProbeClue } from './clue';
 import { type Cluster, type Member, usesIpv6 } from './cluster';
-import { groupBy, likely, namesOf, type Sign } from './sign';
 
 /** Returns the deployments that a node may belong to. The actual one is unknown, so a difference counts only if it holds for all. */
 export function deploymentsOf({ distribution }: Member, { deployments }: Formation): readonly Deployment[] {
@@ -14,10 +14,10 @@ interface Difference {
   readonly what: string;
   readonly running: string;
   readonly written: string;
-  readonly place: NonNullable<Sign['place']>;
+  readonly place: NonNullable<ProbeClue['place']>;
 }
 
-export function formationSigns(cluster: Cluster, formation: Formation): readonly Sign[] {
+export function formationClues(cluster: Cluster, formation: Formation): readonly ProbeClue[] {
   const found = cluster.members.flatMap((member) =>
     differencesOf(member, deploymentsOf(member, formation)).map((difference) => ({ ...difference, node: member.node })),
   );
@@ -27,11 +27,11 @@ export function formationSigns(cluster: Cluster, formation: Formation): readonly
       place,
     })),
   );
-  return [...tooFew(cluster, formation), ...settings];
+  return [...missingReplicaClues(cluster, formation), ...settings];
 }
 
 /** Returns the first fact's value and location if every fact is known from the files and none satisfies `matches`. */
-function contradicted<Value>(facts: readonly Fact<Value>[], matches: (value: Value) => boolean) {
+function contradictedFact<Value>(facts: readonly Fact<Value>[], matches: (value: Value) => boolean) {
   const [first] = facts;
   if (first?.kind !== 'known' || !facts.every((fact) => fact.kind === 'known' && !matches(fact.value))) return undefined;
   return { value: first.value, place: { path: first.place.path, line: first.place.line } };
@@ -46,7 +46,7 @@ function differencesOf(member: Member, deployments: readonly Deployment[]): read
     matches: (value: Value, running: Running) => boolean = (value, actual) => String(value) === String(actual),
     show: (value: Value) => string = String,
   ): readonly Difference[] {
-    const fact = running === undefined ? undefined : contradicted(deployments.map(factOf), (value) => matches(value, running));
+    const fact = running === undefined ? undefined : contradictedFact(deployments.map(factOf), (value) => matches(value, running));
     return fact ? [{ what, running: String(running), written: show(fact.value), place: fact.place }] : [];
   }
   const names = distribution.longNames === undefined ? undefined : distribution.longNames ? 'long' : 'short';
@@ -78,9 +78,9 @@ function differencesOf(member: Member, deployments: readonly Deployment[]): read
   ];
 }
 
-function tooFew({ members, names }: Cluster, formation: Formation): readonly Sign[] {
+function missingReplicaClues({ members, names }: Cluster, formation: Formation): readonly ProbeClue[] {
   const facts = [...new Set(members.flatMap((member) => deploymentsOf(member, formation)))].map(({ replicas }) => replicas);
-  const fact = contradicted(facts, ({ min }) => min <= names.length);
+  const fact = contradictedFact(facts, ({ min }) => min <= names.length);
   if (!fact) return [];
   const text = `The project deploys at least ${fact.value.min} nodes, and the probe found ${names.length}.`;
   return [{ ...likely('expected-node-absent', text), place: fact.place }];

@@ -1,9 +1,10 @@
 /** `:global` names that more than one node holds. */
+
+import { certain, groupBy, namesOf, type ProbeClue } from './clue';
 import type { Cluster } from './cluster';
-import { certain, groupBy, namesOf, type Sign } from './sign';
 
 /** Trusts each node only about its own processes, because a name can move between two reads. */
-export function globalSigns({ members }: Cluster): readonly Sign[] {
+export function globalNameClues({ members }: Cluster): readonly ProbeClue[] {
   const held = members.flatMap(({ node, global }) =>
     (global?.names ?? []).filter(({ holder }) => holder === node).map((name) => ({ ...name, node })),
   );

@@ -1,14 +1,15 @@
 /** Nodes that are near a limit of the VM or of the OS. */
-import type { Answer } from './report';
-import { certain, likely, type Sign } from './sign';
 
-const nearLimit = 0.9;
+import { certain, likely, type ProbeClue } from './clue';
+import type { NodeResponse } from './report';
+
+const nearLimitRatio = 0.9;
 
 /** The count dips below the limit whenever a connection closes. */
-const atLimit = 0.99;
+const atLimitRatio = 0.99;
 
 /** Without `fd_count`, the ports are a lower bound of the descriptors. */
-const limitsOf = ({ limits }: Answer) =>
+const limitsOf = ({ limits }: NodeResponse) =>
   [
     limits?.has('fd_count')
       ? (['descriptors-exhausted', 'fd_count', 'max_fds', 'open files and sockets', 'file descriptors'] as const)
@@ -18,22 +19,23 @@ const limitsOf = ({ limits }: Answer) =>
     ['atom-table-full', 'atom_count', 'atom_limit', 'atoms', 'atoms'],
   ] as const;
 
-function signsOf(answer: Answer): readonly Sign[] {
+function nodeLimitClues(answer: NodeResponse): readonly ProbeClue[] {
   const { node, limits, isAtProcessLimit } = answer;
   if (isAtProcessLimit) return [certain('process-limit-reached', `${node} refused to spawn a process for the probe (system_limit).`, node)];
   return limitsOf(answer).flatMap(([cause, countKey, limitKey, counted, limited]) => {
     const [count, limit] = [limits?.get(countKey), limits?.get(limitKey)];
-    if (!count || !limit || count < nearLimit * limit) return [];
-    const sign = count < atLimit * limit ? likely : certain;
+    if (!count || !limit || count < nearLimitRatio * limit) return [];
+    const sign = count < atLimitRatio * limit ? likely : certain;
     return [sign(cause, `${node} has ${count} ${counted} and a limit of ${limit} ${limited}.`, node)];
   });
 }
 
-export const limitSigns = ({ answers }: { readonly answers: readonly Answer[] }): readonly Sign[] => answers.flatMap(signsOf);
+export const limitClues = ({ answers }: { readonly answers: readonly NodeResponse[] }): readonly ProbeClue[] =>
+  answers.flatMap(nodeLimitClues);
 
 /**
  * Whether the node has run out of descriptors, ports or processes. Its failures to reach epmd or a peer are then not evidence against
  * either.
  */
-export const cannotOpenSockets = (answer: Answer): boolean =>
-  signsOf(answer).some(({ cause, likelihood }) => likelihood === 'certain' && cause !== 'atom-table-full');
+export const cannotOpenSockets = (answer: NodeResponse): boolean =>
+  nodeLimitClues(answer).some(({ cause, likelihood }) => likelihood === 'certain' && cause !== 'atom-table-full');

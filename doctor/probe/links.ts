@@ -1,18 +1,18 @@
 /** Which connections are missing or dead: nodes that do not answer, partitions, gaps in the mesh, and expected nodes that are absent. */
-import { unnamed } from '../log/node-names';
-import { areLinked, type Cluster, linksOf, type Member, pairsOf, raNodesOf, sidesOf } from './cluster';
-import { whyAbsent, whyAlone, whyApart, whyMisnamed, whyUnlinked } from './reasons';
-import { certain, groupBy, likely, listOf, namesOf, type Sign } from './sign';
+import { nonDistributedName } from '../log/node-names';
+import { certain, groupBy, likely, listOf, namesOf, type ProbeClue } from './clue';
+import { areLinked, type Cluster, linkCountOf, type Member, pairsOf, raNodesOf, sidesOf } from './cluster';
+import { whyAbsent, whyAlone, whyMisnamed, whyNotConnected, whyUnlinked } from './reasons';
 
-export function linkSigns(cluster: Cluster): readonly Sign[] {
+export function linkClues(cluster: Cluster): readonly ProbeClue[] {
   const signs = [
-    ...notDistributed(cluster),
-    ...sameName(cluster),
-    ...silent(cluster),
-    ...hidden(cluster),
-    ...partitioned(cluster),
-    ...oneSided(cluster),
-    ...absent(cluster),
+    ...notDistributedClues(cluster),
+    ...duplicateNameClues(cluster),
+    ...unresponsiveNodeClues(cluster),
+    ...hiddenNodeClues(cluster),
+    ...partitionClues(cluster),
+    ...oneSidedLinkClues(cluster),
+    ...absentNodeClues(cluster),
   ];
   // Discovery does list a misnamed node, under the name that it should have.
   const isMisnamed = signs.some(
@@ -21,13 +21,18 @@ export function linkSigns(cluster: Cluster): readonly Sign[] {
   return isMisnamed ? signs.filter(({ cause }) => cause !== 'peer-not-listed') : signs;
 }
 
-const notDistributed = ({ reports }: Cluster): readonly Sign[] =>
-  reports.some(({ node }) => node === unnamed)
-    ? [certain('node-not-distributed', `The probe ran on ${unnamed}. If it was run with eval, which starts a new VM, use rpc instead.`)]
+const notDistributedClues = ({ reports }: Cluster): readonly ProbeClue[] =>
+  reports.some(({ node }) => node === nonDistributedName)
+    ? [
+        certain(
+          'node-not-distributed',
+          `The probe ran on ${nonDistributedName}. If it was run with eval, which starts a new VM, use rpc instead.`,
+        ),
+      ]
     : [];
 
 /** Detects two VMs with the same name and overlapping lifetimes, as opposed to one node before and after a restart. */
-function sameName({ reports, member }: Cluster): readonly Sign[] {
+function duplicateNameClues({ reports, member }: Cluster): readonly ProbeClue[] {
   const lives = reports.flatMap(({ time, answers }) =>
     answers.flatMap(({ node, distribution, clock }) =>
       distribution && clock && member(node) ? [{ node, creation: distribution.creation, from: time - distribution.uptime, to: time }] : [],
@@ -41,7 +46,7 @@ function sameName({ reports, member }: Cluster): readonly Sign[] {
     .map(([node]) => certain('nodes-share-a-name', `Two VMs that run at the same time are both named ${node}.`, node));
 }
 
-function silent(cluster: Cluster): readonly Sign[] {
+function unresponsiveNodeClues(cluster: Cluster): readonly ProbeClue[] {
   return [...cluster.silent].map(([name, reports]) => {
     const waited = `${name} is connected, but did not answer ${namesOf(reports)} within ${(reports[0]?.timeout ?? 0) / 1000} s.`;
     const elsewhere = cluster.member(name) ? ' It answered in another run, so the link is stalled or the node has recovered.' : '';
@@ -51,7 +56,7 @@ function silent(cluster: Cluster): readonly Sign[] {
 
 const isHiddenByFlag = ({ distribution, settings }: Member): boolean => distribution.isHidden || settings?.get('-dist_listen') === 'false';
 
-function hidden({ names, members }: Cluster): readonly Sign[] {
+function hiddenNodeClues({ names, members }: Cluster): readonly ProbeClue[] {
   if (names.length < 2) return [];
   return names.flatMap((name) => {
     const started = members.find(({ node }) => node === name)?.distribution.isHidden;
@@ -65,10 +70,11 @@ function hidden({ names, members }: Cluster): readonly Sign[] {
   });
 }
 
-function partitioned(cluster: Cluster): readonly Sign[] {
+function partitionClues(cluster: Cluster): readonly ProbeClue[] {
   const sides = sidesOf(cluster);
   const sideOf = new Map(sides.flatMap((side) => side.map((name) => [name, side] as const)));
-  const signs: Sign[] = sides.length < 2 ? [] : sides.map((side) => certain('cluster-partitioned', describeSide(side), sides.at(-1)?.[0]));
+  const signs: ProbeClue[] =
+    sides.length < 2 ? [] : sides.map((side) => certain('cluster-partitioned', describeSide(side), sides.at(-1)?.[0]));
   const [only] = cluster.members;
   if (only && cluster.names.length === 1) signs.push(...whyAlone(only));
 
@@ -79,7 +85,10 @@ function partitioned(cluster: Cluster): readonly Sign[] {
       if (!expectsLink(cluster, first, second)) continue;
       signs.push(certain('link-missing', `${first} and ${second} are not connected, although a path joins them.`, a ? second : first));
     }
-    if (a && b) signs.push(...(linksOf(cluster, first) < linksOf(cluster, second) ? whyApart(b, a, cluster) : whyApart(a, b, cluster)));
+    if (a && b)
+      signs.push(
+        ...(linkCountOf(cluster, first) < linkCountOf(cluster, second) ? whyNotConnected(b, a, cluster) : whyNotConnected(a, b, cluster)),
+      );
     else if (a) signs.push(...whyUnlinked(a, second, cluster));
     else if (b) signs.push(...whyUnlinked(b, first, cluster));
   }
@@ -96,7 +105,7 @@ function expectsLink(cluster: Cluster, first: string, second: string): boolean {
   return !ends.some((end) => end?.distribution.isHidden) && cluster.members.some(({ distribution }) => distribution.connectsAll);
 }
 
-function oneSided({ members }: Cluster): readonly Sign[] {
+function oneSidedLinkClues({ members }: Cluster): readonly ProbeClue[] {
   return members.flatMap((a) =>
     members
       .filter((b) => a.peers.has(b.node) && !b.peers.has(a.node))
@@ -114,7 +123,7 @@ export function formerMnesiaNodes({ members, names }: Cluster): ReadonlySet<stri
   return new Set(members.flatMap(({ mnesia }) => mnesia?.members ?? []).filter((name) => !discovered.has(name) && !names.includes(name)));
 }
 
-function absent(cluster: Cluster): readonly Sign[] {
+function absentNodeClues(cluster: Cluster): readonly ProbeClue[] {
   const present = new Set([...cluster.names, ...cluster.tools]);
   const former = formerMnesiaNodes(cluster);
   const expectations = (member: Member): readonly (readonly [source: string, names: readonly string[]])[] => [

@@ -1,15 +1,16 @@
 /** Detects Mnesia faults: a partition, a stopped node, separately created schemas, or an unreadable table. */
+
+import { certain, likely, listOf, namesOf, type ProbeClue } from './clue';
 import { areLinked, type Cluster, type Member, pairsOf, runSameApplication } from './cluster';
 import type { Mnesia } from './report';
-import { certain, likely, listOf, namesOf, type Sign } from './sign';
 
 type Replica = Member & { readonly mnesia: Mnesia };
 
-export function mnesiaSigns(cluster: Cluster): readonly Sign[] {
+export function mnesiaClues(cluster: Cluster): readonly ProbeClue[] {
   const read = cluster.members.filter((member): member is Replica => member.mnesia !== undefined);
   const running = read.filter(({ mnesia }) => mnesia.status === 'running');
   return [
-    ...pairsOf(running).flatMap(([a, b]) => between(a, b, cluster)),
+    ...pairsOf(running).flatMap(([a, b]) => replicaPairClues(a, b, cluster)),
     ...read.flatMap(({ node, mnesia }) => {
       const expecting = running.filter((other) => other.mnesia.members.includes(node));
       if (mnesia.status === 'running' || expecting.length === 0) return [];
@@ -21,7 +22,7 @@ export function mnesiaSigns(cluster: Cluster): readonly Sign[] {
   ];
 }
 
-function between(a: Replica, b: Replica, cluster: Cluster): readonly Sign[] {
+function replicaPairClues(a: Replica, b: Replica, cluster: Cluster): readonly ProbeClue[] {
   const isLinked = areLinked(cluster, a.node, b.node);
   const listings = [a.mnesia.members.includes(b.node), b.mnesia.members.includes(a.node)].filter(Boolean).length;
   if (listings === 2) {

@@ -17,10 +17,10 @@ const formatVersion = '1';
 const marker = 'netsplit-probe v';
 
 /** An upper bound for a line of probe output. Longer lines are truncated from the start. */
-const longestLine = 1_000_000;
+const maxLineLength = 1_000_000;
 
 /** After the marker: format version, run, number of the line and number of lines. A JSON object follows. */
-const header = /^(\d{1,4}) (\d{1,12}) (\d{1,7})\/(\d{1,7}) /;
+const headerPattern = /^(\d{1,4}) (\d{1,12}) (\d{1,7})\/(\d{1,7}) /;
 
 interface Run {
   readonly total: number;
@@ -39,15 +39,15 @@ export function createProbeReader(): ProbeReader {
       pending = '';
     }
     pending += chunk.slice(end);
-    if (pending.length > 2 * longestLine) {
+    if (pending.length > 2 * maxLineLength) {
       readLines(pending);
-      pending = pending.slice(-longestLine);
+      pending = pending.slice(-maxLineLength);
     }
   };
 
   function readLines(lines: string): void {
     for (const text of lines.split(marker).slice(1)) {
-      const [match, version, id = '', index, total] = header.exec(text) ?? [];
+      const [match, version, id = '', index, total] = headerPattern.exec(text) ?? [];
       if (match === undefined) continue;
       if (version !== formatVersion) otherVersion = version;
       const run = runs.get(id) ?? { total: Number(total), records: new Map() };

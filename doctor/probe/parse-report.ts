@@ -1,15 +1,15 @@
 /** Reads the records of one run of `probe.exs` into a `Report`. */
 import type {
-  Answer,
   ClockSample,
+  DialResult,
   Distribution,
   Epmd,
   GlobalName,
   Load,
   Mnesia,
+  NodeResponse,
   ProcessState,
   RaServer,
-  Reach,
   Report,
   Topology,
 } from './report';
@@ -61,8 +61,11 @@ export function parseReport(records: readonly unknown[]): Report | undefined {
   return { node, time, timeout, otherCookieFor: texts(own?.get('other_cookie_for')?.value), answers };
 }
 
-function parseAnswer(node: string, parts: ReadonlyMap<string, Fields>): Answer {
-  const part = <Name extends keyof Answer>(name: Name, read: (value: unknown) => NonNullable<Answer[Name]>): Partial<Answer> => {
+function parseAnswer(node: string, parts: ReadonlyMap<string, Fields>): NodeResponse {
+  const part = <Name extends keyof NodeResponse>(
+    name: Name,
+    read: (value: unknown) => NonNullable<NodeResponse[Name]>,
+  ): Partial<NodeResponse> => {
     const value = parts.get(name)?.value;
     return value === undefined || value === null ? {} : { [name]: read(value) };
   };
@@ -133,7 +136,7 @@ function parseLoad(value: Fields): Load {
   };
 }
 
-const inElixir = (atom: string): string => (atom.startsWith('Elixir.') ? atom.slice('Elixir.'.length) : `:${atom}`);
+const formatAtom = (atom: string): string => (atom.startsWith('Elixir.') ? atom.slice('Elixir.'.length) : `:${atom}`);
 
 function parseProcess(value: Fields): readonly ProcessState[] {
   const [name, at] = [text(value.name), list(value.at)];
@@ -141,15 +144,15 @@ function parseProcess(value: Fields): readonly ProcessState[] {
   const module = text(at[0]);
   return [
     {
-      name: inElixir(name),
+      name: formatAtom(name),
       status: text(value.status) ?? 'unknown',
-      at: module === undefined ? 'an unknown function' : `${inElixir(module)}.${text(at[1])}/${number(at[2])}`,
+      at: module === undefined ? 'an unknown function' : `${formatAtom(module)}.${text(at[1])}/${number(at[2])}`,
       queue: number(value.queue) ?? 0,
     },
   ];
 }
 
-function parseReach(value: Fields): readonly Reach[] {
+function parseReach(value: Fields): readonly DialResult[] {
   const peer = text(value.peer);
   const failed = (['dns', 'epmd', 'name', 'port'] as const).find((step) => step === value.failed);
   return peer === undefined

@@ -1,16 +1,17 @@
 /** `:ra` clusters without a quorum, with two leaders or none, or with a stopped member. */
+
+import { certain, groupBy, likely, listOf, namesOf, type ProbeClue } from './clue';
 import { areLinked, type Cluster } from './cluster';
 import type { RaMember, RaServer } from './report';
-import { certain, groupBy, likely, listOf, namesOf, type Sign } from './sign';
 
 type Server = RaServer & { readonly node: string };
 
 /** The probe reads this many servers of a node. */
-export const mostServers = 50;
+export const maxProbedRaServers = 50;
 
 const idOf = ({ name, node }: RaMember): string => `${name} ${node}`;
 
-export const raSigns = (cluster: Cluster): readonly Sign[] => groupsOf(cluster).flatMap((servers) => signsOf(servers, cluster));
+export const raClues = (cluster: Cluster): readonly ProbeClue[] => groupsOf(cluster).flatMap((servers) => raGroupClues(servers, cluster));
 
 /** Groups servers into `:ra` clusters by their member lists and by name, so that same-named servers that formed separately are compared. */
 function groupsOf({ members }: Cluster): readonly (readonly Server[])[] {
@@ -26,10 +27,11 @@ function groupsOf({ members }: Cluster): readonly (readonly Server[])[] {
   return [...groupBy(servers, ({ name }) => rootOf(name)).values()];
 }
 
-function signsOf(servers: readonly Server[], cluster: Cluster): readonly Sign[] {
+function raGroupClues(servers: readonly Server[], cluster: Cluster): readonly ProbeClue[] {
   const name = servers[0]?.name;
   const byId = new Map(servers.map((server) => [idOf(server), server]));
-  const isStopped = (member: RaMember) => !byId.has(idOf(member)) && (cluster.member(member.node)?.ra?.length ?? mostServers) < mostServers;
+  const isStopped = (member: RaMember) =>
+    !byId.has(idOf(member)) && (cluster.member(member.node)?.ra?.length ?? maxProbedRaServers) < maxProbedRaServers;
   const quorums = servers.flatMap((server) => {
     const voters = server.members?.filter((member) => byId.get(idOf(member))?.isVoter !== false) ?? [];
     const isUp = ({ node }: RaMember) => node === server.node || (areLinked(cluster, server.node, node) && !cluster.silent.has(node));
@@ -39,7 +41,7 @@ function signsOf(servers: readonly Server[], cluster: Cluster): readonly Sign[] 
   const leaders = servers.filter(({ state }) => state === 'leader');
   const working = quorums.filter(({ server, isMajority }) => isMajority && leaders.includes(server)).map(({ server }) => server);
   const memberships = [...groupBy(servers, ({ members }) => members?.map(idOf).sort().join()).values()];
-  const signs: Sign[] = [];
+  const signs: ProbeClue[] = [];
 
   if (memberships.length > 1) {
     for (const same of memberships) {

@@ -1,17 +1,17 @@
 /** Running nodes that cannot be dialled, whether or not they are connected now: they may have dialled out. */
 import { baseOf, hostOf } from '../log/node-names';
-import { areLinked, type Cluster, listensElsewhere, type Member, reachOf, usesIpv6 } from './cluster';
+import { certain, likely, type ProbeClue } from './clue';
+import { areLinked, type Cluster, dialResultOf, listensElsewhere, type Member, usesIpv6 } from './cluster';
 import { wrongPort } from './differences';
-import type { Reach } from './report';
-import { certain, likely, type Sign } from './sign';
-import { saturated } from './stalls';
+import type { DialResult } from './report';
+import { schedulerSaturationClues } from './stalls';
 
-export const reachSigns = (cluster: Cluster): readonly Sign[] =>
+export const reachabilityClues = (cluster: Cluster): readonly ProbeClue[] =>
   cluster.members.flatMap((member) =>
-    (member.reach ?? []).filter(({ peer }) => cluster.names.includes(peer)).flatMap((reach) => signsOf(member, reach, cluster)),
+    (member.reach ?? []).filter(({ peer }) => cluster.names.includes(peer)).flatMap((reach) => failedDialClues(member, reach, cluster)),
   );
 
-export function describeReach({ node, epmd }: Member, { peer, failed, port, reason }: Reach): string {
+export function describeDialResult({ node, epmd }: Member, { peer, failed, port, reason }: DialResult): string {
   const error = reason === undefined || reason === 'address' ? '' : ` (${reason})`;
   if (failed === 'dns') return `${node} cannot resolve the host of ${peer}${error}.`;
   if (epmd?.dials !== undefined) {
@@ -24,18 +24,18 @@ export function describeReach({ node, epmd }: Member, { peer, failed, port, reas
   return `${node} reaches epmd and the distribution port ${port} of ${peer}, so a VM of that name runs there.`;
 }
 
-function signsOf(member: Member, reach: Reach, cluster: Cluster): readonly Sign[] {
+function failedDialClues(member: Member, reach: DialResult, cluster: Cluster): readonly ProbeClue[] {
   const { peer: name, failed } = reach;
   const peer = cluster.member(name);
   // An IPv4/IPv6 mismatch is reported as its own cause, and a hidden node may deliberately not listen.
   if (!failed || (peer && (usesIpv6(peer) !== usesIpv6(member) || peer.distribution.isHidden))) return [];
-  if (reach.reason === 'timeout' && saturated(member, cluster).length > 0) return [];
+  if (reach.reason === 'timeout' && schedulerSaturationClues(member, cluster).length > 0) return [];
   const mismatch = peer && failed !== 'dns' ? wrongPort(member, peer) : [];
   if (mismatch.length > 0) return mismatch;
-  const back = peer && reachOf(peer, member.node);
+  const back = peer && dialResultOf(peer, member.node);
   const oneWay = back && !back.failed ? ' The other direction works.' : '';
   const linked = areLinked(cluster, member.node, name) ? ' They are connected now, but this node cannot restore the link.' : '';
-  const text = describeReach(member, reach) + oneWay + linked;
+  const text = describeDialResult(member, reach) + oneWay + linked;
   // A timeout is weaker evidence: the probed node itself may be the slow one.
   const sign = reach.reason === 'timeout' && (failed === 'dns' || cluster.silent.size > 0) ? likely : certain;
   if (failed === 'dns') return [sign('host-does-not-resolve', text, name)];

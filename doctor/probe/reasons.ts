@@ -1,12 +1,12 @@
 /** Explains why two nodes are not connected, from their settings and discovery results. */
 import { baseOf, hostOf, isAddress, isIpv6, isLoopback, isShell } from '../log/node-names';
-import { type Cluster, listensElsewhere, type Member, reaches, reachOf, runSameApplication, usesIpv6 } from './cluster';
+import { certain, likely, listOf, type ProbeClue, possible } from './clue';
+import { type Cluster, dialResultOf, listensElsewhere, type Member, reaches, runSameApplication, usesIpv6 } from './cluster';
 import { differingSettings, wrongPort } from './differences';
-import { describeReach } from './reach';
-import { certain, likely, listOf, possible, type Sign } from './sign';
+import { describeDialResult } from './reach';
 
 /** Explains a missing link between two probed nodes. `b` is the outlier, which the confirming commands target. */
-export function whyApart(a: Member, b: Member, cluster: Cluster): readonly Sign[] {
+export function whyNotConnected(a: Member, b: Member, cluster: Cluster): readonly ProbeClue[] {
   const obstacles = [
     ...mismatches(a, b),
     ...wrongPort(a, b),
@@ -18,7 +18,8 @@ export function whyApart(a: Member, b: Member, cluster: Cluster): readonly Sign[
   ];
   if (obstacles.some(({ likelihood }) => likelihood === 'certain')) return obstacles;
   const undialled = obstacles.length > 0 ? [] : whyNotDialled(a, b, cluster);
-  const hasOwnCause = ({ setting }: Sign) => setting === 'dist_auto_connect' && undialled.some(({ cause }) => cause === 'auto-connect-off');
+  const hasOwnCause = ({ setting }: ProbeClue) =>
+    setting === 'dist_auto_connect' && undialled.some(({ cause }) => cause === 'auto-connect-off');
   const differences = differingSettings(a, b, cluster).filter((sign) => !hasOwnCause(sign));
   if (obstacles.length > 0) return [...obstacles, ...differences];
   if (undialled.some(({ likelihood }) => likelihood === 'certain')) return undialled;
@@ -38,7 +39,7 @@ export function whyApart(a: Member, b: Member, cluster: Cluster): readonly Sign[
 }
 
 /** Explains a missing link to `name`, which is connected to another node but was not probed. */
-export function whyUnlinked(member: Member, name: string, cluster: Cluster): readonly Sign[] {
+export function whyUnlinked(member: Member, name: string, cluster: Cluster): readonly ProbeClue[] {
   const obstacles = obstaclesTo(member, name, cluster);
   const text = `${name} runs, and ${member.node} is not connected to it.`;
   const guesses = ['cookies-differ', ...(reaches(member, name) ? [] : ['port-blocked'])];
@@ -46,30 +47,30 @@ export function whyUnlinked(member: Member, name: string, cluster: Cluster): rea
 }
 
 /** Explains why no node is connected to `name`, although `member` expects it. */
-export function whyAbsent(member: Member, name: string, cluster: Cluster): readonly Sign[] {
-  const obstacles = [...obstaclesTo(member, name, cluster), ...misnamed(member, name, cluster)];
+export function whyAbsent(member: Member, name: string, cluster: Cluster): readonly ProbeClue[] {
+  const obstacles = [...obstaclesTo(member, name, cluster), ...misnamedNodeClues(member, name, cluster)];
   if (obstacles.some(({ likelihood }) => likelihood === 'certain')) return obstacles;
-  const signs = [...obstacles, ...(byDialling(member, name, cluster) ?? byEpmd(name, cluster))];
+  const signs = [...obstacles, ...(cluesFromDialling(member, name, cluster) ?? cluesFromEpmd(name, cluster))];
   const isRunning = !signs.some(({ cause }) => cause === 'peer-not-running');
   return isRunning && obstacles.every(({ likelihood }) => likelihood === 'possible') ? [...neverRetries([member]), ...signs] : signs;
 }
 
 /** Reports that `member` dials `name`, while the intended node runs as `node`. */
-export function whyMisnamed(member: Member, name: string, node: string, cluster: Cluster): readonly Sign[] {
+export function whyMisnamed(member: Member, name: string, node: string, cluster: Cluster): readonly ProbeClue[] {
   const cause = hostOf(name) === hostOf(node) ? 'base-name-differs' : 'host-part-differs';
-  const isCertain = misnamed(member, name, cluster).some((sign) => sign.cause === cause && sign.likelihood === 'certain');
+  const isCertain = misnamedNodeClues(member, name, cluster).some((sign) => sign.cause === cause && sign.likelihood === 'certain');
   const sign = (isCertain ? certain : likely)(cause, `Discovery dials ${name}, but that node is named ${node}.`, name);
   return member.node === node ? [sign] : [...obstaclesTo(member, name, cluster), sign];
 }
 
 /** Explains why `member` is the only known node. */
-export function whyAlone(member: Member): readonly Sign[] {
+export function whyAlone(member: Member): readonly ProbeClue[] {
   if ([...member.dials].some((name) => name !== member.node)) return [];
   return [...idleDiscovery(member), ...noAutoConnect(member)];
 }
 
-function mismatches(a: Member, b: Member): readonly Sign[] {
-  const signs: Sign[] = [];
+function mismatches(a: Member, b: Member): readonly ProbeClue[] {
+  const signs: ProbeClue[] = [];
   const each = (read: (member: Member) => string | undefined) => `${read(a)} on ${a.node}, and ${read(b)} on ${b.node}`;
   const [first, second] = [a.distribution, b.distribution];
   if (first.longNames !== undefined && second.longNames !== undefined && first.longNames !== second.longNames) {
@@ -90,10 +91,10 @@ function mismatches(a: Member, b: Member): readonly Sign[] {
 }
 
 /** Returns the settings that prevent a member from dialling `name` or accepting its connection. */
-function obstaclesTo({ node, distribution }: Member, name: string, { reports, member }: Cluster): readonly Sign[] {
+function obstaclesTo({ node, distribution }: Member, name: string, { reports, member }: Cluster): readonly ProbeClue[] {
   const host = hostOf(name);
   if (!host) return [certain('name-without-host', `${node} dials ${name}.`, name)];
-  const signs: Sign[] = [];
+  const signs: ProbeClue[] = [];
   if (distribution.longNames === false && host.includes('.')) {
     signs.push(certain('short-name-dials-long', `${node} has a short name, so it cannot connect to ${name}.`, name));
   }
@@ -119,13 +120,13 @@ function obstaclesTo({ node, distribution }: Member, name: string, { reports, me
   return signs;
 }
 
-function wrongInterface(member: Member): readonly Sign[] {
+function wrongInterface(member: Member): readonly ProbeClue[] {
   const { node, distribution } = member;
   return listensElsewhere(member) ? [likely('listens-on-other-address', `${node} listens only on ${distribution.listensOn}.`, node)] : [];
 }
 
 /** Looks for a running node that discovery omits and that shares the host or base name of the absent `name`. */
-function misnamed(member: Member, name: string, { members }: Cluster): readonly Sign[] {
+function misnamedNodeClues(member: Member, name: string, { members }: Cluster): readonly ProbeClue[] {
   if (!member.dials.has(name)) return [];
   const isFromDns = member.topologies?.some(({ query, nodes }) => query !== undefined && nodes?.includes(name));
   // A static host list may omit its own node, so check only the other nodes' lists.
@@ -146,10 +147,10 @@ function misnamed(member: Member, name: string, { members }: Cluster): readonly 
 }
 
 /** Infers causes from `member`'s attempt to dial the absent `name`. Returns undefined if it made none. */
-function byDialling(member: Member, name: string, cluster: Cluster): readonly Sign[] | undefined {
-  const reach = reachOf(member, name);
+function cluesFromDialling(member: Member, name: string, cluster: Cluster): readonly ProbeClue[] | undefined {
+  const reach = dialResultOf(member, name);
   if (!reach) return undefined;
-  const text = describeReach(member, reach);
+  const text = describeDialResult(member, reach);
   const guesses = (...causes: string[]) => causes.map((cause) => possible(cause, text, name));
   if (member.epmd?.dials !== undefined && reach.failed !== 'dns') {
     if (!reach.failed)
@@ -163,7 +164,7 @@ function byDialling(member: Member, name: string, cluster: Cluster): readonly Si
     case 'epmd':
       return guesses('peer-not-running', 'epmd-unreachable', 'peer-not-in-epmd', 'host-part-differs');
     case 'name':
-      return unregistered(name, reach.names, text, cluster);
+      return notInEpmdClues(name, reach.names, text, cluster);
     case 'port':
       return [likely('port-blocked', text, name), ...guesses('listens-on-other-address')];
     default:
@@ -179,7 +180,7 @@ function byDialling(member: Member, name: string, cluster: Cluster): readonly Si
 }
 
 /** Infers whether `name` runs from the epmd listing of another node on the same host. */
-function byEpmd(name: string, cluster: Cluster): readonly Sign[] {
+function cluesFromEpmd(name: string, cluster: Cluster): readonly ProbeClue[] {
   const { members } = cluster;
   const host = hostOf(name);
   const neighbour = members.find(
@@ -195,15 +196,15 @@ function byEpmd(name: string, cluster: Cluster): readonly Sign[] {
     const text = `epmd on ${host} lists ${baseOf(name)} at port ${registered.get(baseOf(name))}, so a VM of that name runs there.`;
     return ['cookies-differ', 'peer-frozen', 'host-part-differs', 'port-blocked'].map((cause) => possible(cause, text, name));
   }
-  return unregistered(name, registered, `epmd on the host of ${neighbour.node} has no entry for ${name}.`, cluster);
+  return notInEpmdClues(name, registered, `epmd on the host of ${neighbour.node} has no entry for ${name}.`, cluster);
 }
 
-function unregistered(
+function notInEpmdClues(
   name: string,
   registered: ReadonlyMap<string, number>,
   text: string,
   { members, names, tools }: Cluster,
-): readonly Sign[] {
+): readonly ProbeClue[] {
   const known = new Set([...names, ...tools, ...members.flatMap(({ dials }) => [...dials])].map(baseOf));
   const strangers = [...registered.keys()].filter((base) => !known.has(base) && !isShell(base));
   return [
@@ -215,7 +216,7 @@ function unregistered(
   ];
 }
 
-function whyNotDialled(a: Member, b: Member, { members }: Cluster): readonly Sign[] {
+function whyNotDialled(a: Member, b: Member, { members }: Cluster): readonly ProbeClue[] {
   const unmeshed = members.some(({ distribution }) => distribution.connectsAll)
     ? [a, b].filter(({ distribution }) => !distribution.connectsAll)
     : [];
@@ -235,7 +236,7 @@ function whyNotDialled(a: Member, b: Member, { members }: Cluster): readonly Sig
   return [...signs, likely('peer-not-listed', `The discovery of neither ${a.node} nor ${b.node} lists the other.`, b.node)];
 }
 
-const suspendedDiscovery = ({ node, topologies = [] }: Member): readonly Sign[] =>
+const suspendedDiscovery = ({ node, topologies = [] }: Member): readonly ProbeClue[] =>
   topologies
     .filter(({ isSuspended }) => isSuspended)
     .map(({ strategy }) => likely('discovery-off', `The process of ${strategy} on ${node} is suspended, so it dials nobody.`, node));
@@ -243,12 +244,12 @@ const suspendedDiscovery = ({ node, topologies = [] }: Member): readonly Sign[] 
 const keepsDialling = ({ topologies = [] }: Member, { node }: Member): boolean =>
   topologies.some(({ nodes, retries }) => retries && nodes?.includes(node));
 
-const noAutoConnect = ({ node, distribution: { autoConnect } }: Member): readonly Sign[] =>
+const noAutoConnect = ({ node, distribution: { autoConnect } }: Member): readonly ProbeClue[] =>
   autoConnect === 'never' || autoConnect === 'once'
     ? [likely('auto-connect-off', `dist_auto_connect is ${autoConnect} on ${node}.`, node)]
     : [];
 
-function neverRetries(members: readonly Member[]): readonly Sign[] {
+function neverRetries(members: readonly Member[]): readonly ProbeClue[] {
   const topologies = members.flatMap(({ topologies = [] }) => topologies);
   if (topologies.length === 0 || topologies.some(({ retries }) => retries)) return [];
   return members
@@ -257,7 +258,7 @@ function neverRetries(members: readonly Member[]): readonly Sign[] {
 }
 
 /** Detects discovery that is off, stuck, or finds no peers. */
-function idleDiscovery({ node, topologies, discovery, applications, peers, unread }: Member): readonly Sign[] {
+function idleDiscovery({ node, topologies, discovery, applications, peers, unread }: Member): readonly ProbeClue[] {
   if (!topologies) {
     const isStuck = unread.length === 1 && unread[0]?.timedOut;
     return isStuck ? [possible('dns-server-fails', `${node} answers, but reading its discovery, which asks DNS, timed out.`)] : [];

@@ -10,10 +10,10 @@ export interface Report {
   /** The peers for which the probing node has set a different cookie. */
   readonly otherCookieFor: readonly string[];
   /** The responses of the probing node and of each node connected to it. */
-  readonly answers: readonly Answer[];
+  readonly answers: readonly NodeResponse[];
 }
 
-export interface Answer {
+export interface NodeResponse {
   readonly node: string;
   /** The requested parts that failed or timed out. */
   readonly unread: readonly { readonly part: string; readonly timedOut: boolean }[];
@@ -38,7 +38,7 @@ export interface Answer {
   readonly ra?: readonly RaServer[];
   /** If `complete` is false, the probe searched only registered processes for discovery strategies. */
   readonly discovery?: { readonly complete: boolean; readonly topologies: readonly Topology[] };
-  readonly reach?: readonly Reach[];
+  readonly reach?: readonly DialResult[];
 }
 
 export interface Load {
@@ -60,7 +60,7 @@ export interface ProcessState {
 }
 
 /** The result of dialling a peer, stopping before the handshake. */
-export interface Reach {
+export interface DialResult {
   readonly peer: string;
   /** The step that failed: resolving the host, asking its epmd, finding the name there, or connecting to its port. */
   readonly failed: 'dns' | 'epmd' | 'name' | 'port' | undefined;

@@ -1,21 +1,25 @@
 /** Detects settings and versions that differ between nodes, and nodes that can no longer accept new connections. */
 import { baseOf } from '../log/node-names';
+import { certain, groupBy, likely, listOf, namesOf, type ProbeClue } from './clue';
 import { type Cluster, type Member, runSameApplication } from './cluster';
-import { certain, groupBy, likely, listOf, namesOf, type Sign } from './sign';
 
-export function settingSigns({ members }: Cluster): readonly Sign[] {
+export function settingClues({ members }: Cluster): readonly ProbeClue[] {
   const tickTime = ({ distribution }: Member) => distribution.tickTime && `${distribution.tickTime} s`;
   const overlap = ({ distribution }: Member) => (distribution.connectsAll ? String(distribution.preventsOverlap) : undefined);
   return [
-    ...members.flatMap(unregistered),
+    ...members.flatMap(notInEpmdClues),
     ...differences(members, 'net_ticktime', tickTime).map((text) => certain('tick-times-differ', text)),
     ...differences(members, 'prevent_overlapping_partitions', overlap).map((text) => certain('overlap-settings-differ', text)),
-    ...instancesOfOneApplication(members).flatMap((instances) => [...stopped(instances), ...versions(instances), ...unmeshed(instances)]),
+    ...instancesOfOneApplication(members).flatMap((instances) => [
+      ...stoppedApplicationClues(instances),
+      ...versionClues(instances),
+      ...connectAllClues(instances),
+    ]),
   ];
 }
 
 /** Detects `connect_all` being off on only some nodes. They share no `:global` names, even if discovery connects them to all others. */
-function unmeshed(instances: readonly Member[]): readonly Sign[] {
+function connectAllClues(instances: readonly Member[]): readonly ProbeClue[] {
   const off = instances.filter(({ distribution }) => !distribution.connectsAll);
   if (off.length === 0 || off.length === instances.length) return [];
   return [likely('connect-all-off', `connect_all is off on ${namesOf(off)}, and on for the other nodes.`, off[0]?.node)];
@@ -31,7 +35,7 @@ function instancesOfOneApplication(members: readonly Member[]): readonly (readon
   return [...groupBy(members, (member) => members.find((first) => runSameApplication(first, member))).values()];
 }
 
-function versions(instances: readonly Member[]): readonly Sign[] {
+function versionClues(instances: readonly Member[]): readonly ProbeClue[] {
   const otp = differences(instances, 'OTP', ({ distribution }) => distribution.otp);
   const names = new Set(instances.flatMap(({ applications }) => [...(applications?.keys() ?? [])]));
   // Put the release and Elixir first: they are the most informative, and only the first few differences are shown.
@@ -41,7 +45,7 @@ function versions(instances: readonly Member[]): readonly Sign[] {
 }
 
 /** Detects nodes on which the release's main application is not running. Other applications may be started on demand. */
-function stopped(instances: readonly Member[]): readonly Sign[] {
+function stoppedApplicationClues(instances: readonly Member[]): readonly ProbeClue[] {
   const release = instances[0]?.distribution.release;
   if (release === undefined) return [];
   const running = instances.filter(({ applications }) => applications?.has(release));
@@ -51,7 +55,7 @@ function stopped(instances: readonly Member[]): readonly Sign[] {
   return [certain('application-stopped', text, others[0]?.node)];
 }
 
-function unregistered({ node, epmd, unread, distribution }: Member): readonly Sign[] {
+function notInEpmdClues({ node, epmd, unread, distribution }: Member): readonly ProbeClue[] {
   // A hidden node may not listen at all, and another carrier may not use epmd.
   if (distribution.isHidden || !/^inet6?_(?:tcp|tls)$/.test(distribution.protocol)) return [];
   if (unread.length === 1 && unread[0]?.part === 'epmd' && unread[0].timedOut) {

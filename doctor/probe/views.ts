@@ -2,11 +2,11 @@
 import type { Formation } from '../../core/project/formation/model';
 import type { NodeView } from '../diagnosis';
 import { describeOffset, skewsOf } from './clocks';
+import { listOf, namesOf } from './clue';
 import { type Cluster, raNodesOf, sidesOf } from './cluster';
 import { deploymentsOf } from './formation';
 import { formerMnesiaNodes } from './links';
-import { mostServers } from './ra';
-import { listOf, namesOf } from './sign';
+import { maxProbedRaServers } from './ra';
 
 export function viewsOf(cluster: Cluster): readonly NodeView[] {
   const skews = skewsOf(cluster);
@@ -34,7 +34,7 @@ export function absentFrom(cluster: Cluster): readonly string[] {
 export const cookiesNotCompared =
   'The probe does not compare cookies, because a hash of a weak cookie gives it away. A node logs `Invalid challenge reply` when it is dialled with another cookie, so pass the logs too.';
 
-const probeEach = 'Run the probe there too, and pass all outputs together.';
+const probeEachNodeAdvice = 'Run the probe there too, and pass all outputs together.';
 
 export function openQuestions(cluster: Cluster, formation: Formation | undefined): readonly string[] {
   const { members, names, reports } = cluster;
@@ -46,7 +46,7 @@ export function openQuestions(cluster: Cluster, formation: Formation | undefined
   const nodes = (test: (member: (typeof members)[number]) => unknown) => members.filter(test).map(({ node }) => node);
 
   const unseen = [...names.filter((name) => !cluster.member(name)), ...absentFrom(cluster)];
-  say(unseen, (list) => `This is only part of the cluster: there is no answer from ${list}. ${probeEach}`);
+  say(unseen, (list) => `This is only part of the cluster: there is no answer from ${list}. ${probeEachNodeAdvice}`);
   if (unseen.length === 0 && names.length > 0 && !members.some(({ dials }) => dials.size > 0)) {
     const found = names.length === 1 ? 'one node' : `${names.length} nodes`;
     open.push(
@@ -73,7 +73,7 @@ export function openQuestions(cluster: Cluster, formation: Formation | undefined
     (list) => `Only some of the \`:global\` names on ${list} were compared.`,
   );
   say(
-    nodes(({ ra = [] }) => ra.length >= mostServers || ra.some((server) => !server.members)),
+    nodes(({ ra = [] }) => ra.length >= maxProbedRaServers || ra.some((server) => !server.members)),
     (list) => `Not every \`:ra\` server on ${list} was read.`,
   );
   say(

@@ -1,7 +1,7 @@
 /** The commands and fixes for a cluster that runs without epmd, where those of the catalogue would mislead. */
 import type { Wording } from '../causes';
+import { groupBy } from './clue';
 import type { Cluster } from './cluster';
-import { groupBy } from './sign';
 
 export const runsWithoutEpmd = ({ members }: Cluster): boolean =>
   members.some(({ epmd }) => epmd) && !members.some(({ epmd }) => epmd?.isUsed);

@@ -1,20 +1,20 @@
 /** The log lines of a symptom: node discovery fails or finds no nodes. */
-import { connected, heardGossip, noEndpoints, nxdomain, sslMissing } from '../log/context';
-import { certain, likely, near, possible } from '../log/log-line';
+import { connectedLine, heardGossip, noEndpoints, nxdomain, sslMissing } from '../log/context';
+import { certain, findNearby, likely, possible } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './discovery-fails.md';
 
-const forbidden = 'cannot query kubernetes (unauthorized)';
+const forbiddenMessage = 'cannot query kubernetes (unauthorized)';
 
 export const discoveryFails: Symptom = symptomOf(page, [
   {
     origin: 'libcluster: lib/strategy',
     causes: ['kubernetes-forbidden'],
     forms: [
-      `${forbidden}: <resource> is forbidden: User "system:serviceaccount:<namespace>:<account>" cannot`,
-      `${forbidden}: <resource> is forbidden`,
-      forbidden,
+      `${forbiddenMessage}: <resource> is forbidden: User "system:serviceaccount:<namespace>:<account>" cannot`,
+      `${forbiddenMessage}: <resource> is forbidden`,
+      forbiddenMessage,
     ],
   },
   {
@@ -27,8 +27,8 @@ export const discoveryFails: Symptom = symptomOf(page, [
     ],
     suggests(seen, log) {
       const placeholders = { HOST: seen.values.host ?? 'kubernetes.default.svc.cluster.local' };
-      const ssl = near(seen, sslMissing, log, 6);
-      const dns = near(seen, nxdomain, log, 6);
+      const ssl = findNearby(seen, sslMissing, log, 6);
+      const dns = findNearby(seen, nxdomain, log, 6);
       if (ssl) return [certain('ssl-not-in-release', ssl)];
       return [{ ...(dns ? certain('kubernetes-api-unresolved', dns) : likely('kubernetes-api-unreachable')), placeholders }];
     },
@@ -78,7 +78,7 @@ export const discoveryFails: Symptom = symptomOf(page, [
     causes: ['gossip-gets-no-packets', 'peer-not-running'],
     forms: ['[libcluster:<word>] heartbeat'],
     suggests: ({ count }, log) =>
-      count > 1 && log.all(heardGossip).length + log.all(connected).length === 0 ? [likely('gossip-gets-no-packets')] : [],
+      count > 1 && log.all(heardGossip).length + log.all(connectedLine).length === 0 ? [likely('gossip-gets-no-packets')] : [],
   },
   {
     origin: 'libcluster: lib/strategy',

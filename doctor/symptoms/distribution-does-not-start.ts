@@ -1,6 +1,6 @@
 /** The log lines of a symptom: the node exits at boot because the distribution does not start. */
 import { nameKind, rejectedName, shellCommand } from '../log/context';
-import { beside, certain, type Log, likely, near, possible, type Sighting, type Suspicion } from '../log/log-line';
+import { certain, findAdjacent, findNearby, type Log, type LogMatch, likely, possible, type Suspicion } from '../log/log-line';
 import { baseOf, hostOf } from '../log/node-names';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
@@ -11,15 +11,15 @@ const listenError = (...reasons: readonly string[]) =>
   reasons.flatMap((reason) => [`register/listen error: :${reason}`, `register/listen error: ~<word>~n", [<resource>, ${reason}]`]);
 
 /** Narrows down the cause from the rejected name in the report after the error. Returns `otherwise` if the log lacks that report. */
-function causesOfName(seen: Sighting, log: Log, otherwise: readonly Suspicion[]): readonly Suspicion[] {
-  const report = beside(seen, rejectedName, log, 0, 60);
+function causesOfName(seen: LogMatch, log: Log, otherwise: readonly Suspicion[]): readonly Suspicion[] {
+  const report = findAdjacent(seen, rejectedName, log, 0, 60);
   const name = report?.values.name;
   if (name === undefined) return otherwise;
   const host = hostOf(name);
   if (baseOf(name) === '' || host === '') return [certain('name-variable-empty', report)];
   if (/[^\w-]/.test(baseOf(name)) || /\s/.test(name)) return [certain('name-has-invalid-character', report)];
   if (host === undefined && seen.text.includes('long node name')) return [certain('host-has-no-domain', report)];
-  const kind = report && beside(report, nameKind, log, 0, 6);
+  const kind = report && findAdjacent(report, nameKind, log, 0, 6);
   if (host?.includes('.') && kind?.text.includes('short')) return [certain('short-name-with-dots', report)];
   // The name is well formed.
   const others = otherwise.filter(({ cause }) => !['name-variable-empty', 'name-has-invalid-character'].includes(cause));
@@ -44,7 +44,7 @@ export const distributionDoesNotStart: Symptom = symptomOf(page, [
     origin: 'OTP: net_kernel.erl',
     causes: ['short-name-with-dots'],
     forms: ["Can't set short node name"],
-    suggests: (seen, log) => [certain('short-name-with-dots', near(seen, rejectedName, log))],
+    suggests: (seen, log) => [certain('short-name-with-dots', findNearby(seen, rejectedName, log))],
   },
   {
     origin: 'OTP: net_kernel.erl',
@@ -59,7 +59,7 @@ export const distributionDoesNotStart: Symptom = symptomOf(page, [
     origin: 'OTP: net_kernel.erl',
     causes: ['distribution-port-in-use'],
     forms: listenError('eaddrinuse'),
-    suggests: (seen, log) => [certain('distribution-port-in-use', near(seen, shellCommand, log, 5))],
+    suggests: (seen, log) => [certain('distribution-port-in-use', findNearby(seen, shellCommand, log, 5))],
   },
   {
     origin: 'OTP: net_kernel.erl',

@@ -1,6 +1,6 @@
 /** The log lines of a symptom: an anonymous function fails on another node. */
 import { evaluatedFunction } from '../log/context';
-import { likely, near } from '../log/log-line';
+import { findNearby, likely } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './function-is-invalid.md';
@@ -17,7 +17,7 @@ export const functionIsInvalid: Symptom = symptomOf(page, [
       'bad function #Fun<',
     ],
     suggests(seen, log) {
-      const evaluated = near(seen, evaluatedFunction, log, 3);
+      const evaluated = findNearby(seen, evaluatedFunction, log, 3);
       return [evaluated ? likely('closure-from-shell', evaluated) : likely('closure-from-other-build')];
     },
   },

@@ -1,7 +1,7 @@
 /** The log lines of a symptom: :global kills a process because two nodes registered its name. */
-import { disconnected, nodeDown } from '../log/context';
+import { disconnectedLine, nodeDown } from '../log/context';
 import { overlappingPartitions, tickTimeout } from '../log/known/lost-connection';
-import { certain, likely, mayPrecede, possible, shownBy } from '../log/log-line';
+import { certain, likely, mayPrecede, possible, withDistinguishingValue } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './global-name-conflict.md';
@@ -12,8 +12,8 @@ export const globalNameConflict: Symptom = symptomOf(page, [
     causes: ['registered-before-connecting', 'conflict-after-partition'],
     forms: ['Name conflict terminating {<module>,', 'Name conflict terminating'],
     suggests(seen, log) {
-      if (seen.values.module?.includes('Swoosh.')) return [shownBy(seen.values.module, certain('swoosh-local-storage'))];
-      const lost = [tickTimeout, overlappingPartitions, disconnected, nodeDown]
+      if (seen.values.module?.includes('Swoosh.')) return [withDistinguishingValue(seen.values.module, certain('swoosh-local-storage'))];
+      const lost = [tickTimeout, overlappingPartitions, disconnectedLine, nodeDown]
         .flatMap((line) => log.all(line))
         .find((other) => mayPrecede(other, seen));
       return lost

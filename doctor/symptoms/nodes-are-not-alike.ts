@@ -5,7 +5,7 @@ import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './nodes-are-not-alike.md';
 
-const unmatched: KnownLine = {
+const unhandledRemoteMessage: KnownLine = {
   origin: 'Elixir: Logger.Translator; OTP: gen_server.erl; syn: syn_registry.erl',
   causes: ['message-of-other-version', 'cluster-message-unhandled'],
   // Each form proves that the message came from another node.
@@ -23,19 +23,19 @@ const unmatched: KnownLine = {
 };
 
 /** A cast or plain message does not reveal its sender, so this counts only if two versions of the module fail. */
-const unmatchedInVersion: KnownLine = {
+const unhandledMessageByVersion: KnownLine = {
   origin: 'Elixir: FunctionClauseError, Exception.format_stacktrace/1',
-  causes: unmatched.causes,
+  causes: unhandledRemoteMessage.causes,
   forms: ['cast/2', 'info/2', 'call/3'].map((callback) => `no function clause matching in <module>.handle_${callback} (<word> <version>)`),
   suggests({ values: { module, version } }, log) {
-    const other = log.all(unmatchedInVersion).find(({ values }) => values.module === module && values.version !== version);
+    const other = log.all(unhandledMessageByVersion).find(({ values }) => values.module === module && values.version !== version);
     return other ? [possible('message-of-other-version', other)] : [];
   },
 };
 
 export const nodesAreNotAlike: Symptom = symptomOf(page, [
-  unmatched,
-  unmatchedInVersion,
+  unhandledRemoteMessage,
+  unhandledMessageByVersion,
   {
     origin: 'OTP: erpc.erl, rpc.erl',
     causes: ['versions-differ', 'peer-has-other-role'],

@@ -1,43 +1,45 @@
 /** The log lines of a symptom: the notifier of Oban does not reach the other nodes. */
 import { notifierRecovered, stagerRecovered } from '../log/context';
-import { after, before, type KnownLine, likely, possible } from '../log/log-line';
+import { findLater, type KnownLine, likely, possible, withRemainingCauses } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './oban-notifier-degraded.md';
 
-const isolated: KnownLine = {
+const notifierIsolatedLine: KnownLine = {
   origin: 'Oban: telemetry.ex',
   causes: ['oban-behind-pooler', 'oban-notifier-flaps', 'database-unreachable'],
   forms: ["notifier can't receive messages from any nodes", 'Notifier.status() :isolated'],
   suggests(seen, log) {
-    const recovered = after(seen, notifierRecovered, log) ?? after(seen, solitary, log);
-    return recovered ? [{ ...likely('oban-notifier-flaps', recovered), isResolved: true }] : before(isolated.causes);
+    const recovered = findLater(seen, notifierRecovered, log) ?? findLater(seen, notifierSolitaryLine, log);
+    return recovered
+      ? [{ ...likely('oban-notifier-flaps', recovered), isResolved: true }]
+      : withRemainingCauses(notifierIsolatedLine.causes);
   },
 };
 
 /** `:solitary` is normal until a node has connected to another. */
-const solitary: KnownLine = {
+const notifierSolitaryLine: KnownLine = {
   origin: 'Oban: telemetry.ex',
   causes: ['oban-notifier-without-cluster'],
   forms: ['notifier only receiving messages from its own node', 'Notifier.status() :solitary'],
   suggests(seen, log) {
-    if (after(seen, notifierRecovered, log)) return [];
-    const other = log.all(solitary).find(({ source }) => source !== seen.source);
+    if (findLater(seen, notifierRecovered, log)) return [];
+    const other = log.all(notifierSolitaryLine).find(({ source }) => source !== seen.source);
     return [(other ? likely : possible)('oban-notifier-without-cluster', other)];
   },
   leavesOpen: 'A notifier that only hears its own node is normal if only one node runs Oban.',
 };
 
 export const obanNotifierDegraded: Symptom = symptomOf(page, [
-  isolated,
-  solitary,
+  notifierIsolatedLine,
+  notifierSolitaryLine,
   {
     origin: 'Oban: telemetry.ex',
     causes: ['oban-behind-pooler', 'oban-notifier-without-cluster'],
     forms: ['job staging switched to local mode'],
     isVague: true,
     suggests: (seen, log) =>
-      after(seen, stagerRecovered, log) ? [] : [possible('oban-behind-pooler'), possible('oban-notifier-without-cluster')],
+      findLater(seen, stagerRecovered, log) ? [] : [possible('oban-behind-pooler'), possible('oban-notifier-without-cluster')],
   },
   {
     origin: 'Oban: peers/global.ex, peers/database.ex',

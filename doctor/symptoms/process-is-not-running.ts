@@ -1,6 +1,6 @@
 /** The log lines of a symptom: a registry, table or process is missing while a node starts or stops. */
-import { childStart, releaseTask, remoteCaller, stopping, tableOfLibrary } from '../log/context';
-import { before, beside, type Log, likely, possible, type Sighting, type Suspicion } from '../log/log-line';
+import { childStart, releaseTask, remoteCaller, sigtermLine, tableOfLibrary } from '../log/context';
+import { findAdjacent, type Log, type LogMatch, likely, possible, type Suspicion, withRemainingCauses } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './process-is-not-running.md';
@@ -8,15 +8,15 @@ import page from './process-is-not-running.md';
 const causes = ['children-in-wrong-order', 'application-not-started', 'process-not-in-tree'] as const;
 
 /** All these causes log the same error, so distinguish them by the stack trace and the preceding lines. */
-function suggests(seen: Sighting, log: Log): readonly Suspicion[] {
-  const caller = beside(seen, remoteCaller, log, 2, 12);
-  if (caller) return before(causes, possible('peer-not-ready', caller), possible('peer-has-other-role', caller));
-  const start = beside(seen, childStart, log, 6, 0);
+function suggests(seen: LogMatch, log: Log): readonly Suspicion[] {
+  const caller = findAdjacent(seen, remoteCaller, log, 2, 12);
+  if (caller) return withRemainingCauses(causes, possible('peer-not-ready', caller), possible('peer-has-other-role', caller));
+  const start = findAdjacent(seen, childStart, log, 6, 0);
   if (start) return [possible('children-in-wrong-order', start), possible('process-not-in-tree')];
-  const task = beside(seen, releaseTask, log, 3, 16);
-  if (task) return before(causes, likely('application-not-started', task));
-  const stop = beside(seen, stopping, log, 40, 0);
-  return before(causes, stop && likely('children-in-wrong-order', stop));
+  const task = findAdjacent(seen, releaseTask, log, 3, 16);
+  if (task) return withRemainingCauses(causes, likely('application-not-started', task));
+  const stop = findAdjacent(seen, sigtermLine, log, 40, 0);
+  return withRemainingCauses(causes, stop && likely('children-in-wrong-order', stop));
 }
 
 const leavesOpen =
@@ -59,7 +59,7 @@ export const processIsNotRunning: Symptom = symptomOf(page, [
     suggests: (seen, log) =>
       seen.values.module !== 'pg' &&
       !seen.text.includes('ProcessesSupervisor, :normal') &&
-      (beside(seen, tableOfLibrary, log, 0, 8) || suggests(seen, log)[0]?.with.length)
+      (findAdjacent(seen, tableOfLibrary, log, 0, 8) || suggests(seen, log)[0]?.with.length)
         ? suggests(seen, log)
         : [],
     leavesOpen,
@@ -68,7 +68,7 @@ export const processIsNotRunning: Symptom = symptomOf(page, [
     origin: 'Horde: dynamic_supervisor_impl.ex',
     causes: ['horde-stops-twice'],
     forms: ['ProcessesSupervisor, :normal, :infinity)…(EXIT) no process'],
-    suggests: (seen, log) => [likely('horde-stops-twice', beside(seen, stopping, log, 40, 0))],
+    suggests: (seen, log) => [likely('horde-stops-twice', findAdjacent(seen, sigtermLine, log, 40, 0))],
   },
   { origin: 'Cachex: Cachex.Error', causes: ['peer-not-ready', ...causes], forms: ['Specified cache not running'], leavesOpen },
   {

@@ -1,6 +1,6 @@
 /** The log lines of a symptom: queries deadlock, wait for a pool or fail during a deploy. */
 import { databaseDown, rowWait, tableWait } from '../log/context';
-import { before, beside, certain, type KnownLine, likely, possible } from '../log/log-line';
+import { certain, findAdjacent, type KnownLine, likely, possible, withRemainingCauses } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './queries-fail-under-load.md';
@@ -10,9 +10,9 @@ const deadlock: KnownLine = {
   causes: ['locks-in-different-order', 'deadlock-with-migration'],
   forms: ['(deadlock_detected) deadlock detected', '(deadlock_detected)', 'code: :deadlock_detected', 'ERROR: deadlock detected'],
   suggests(seen, log) {
-    const table = beside(seen, tableWait, log, 0, 12);
-    if (table) return before(deadlock.causes, likely('deadlock-with-migration', table));
-    const row = beside(seen, rowWait, log, 0, 12);
+    const table = findAdjacent(seen, tableWait, log, 0, 12);
+    if (table) return withRemainingCauses(deadlock.causes, likely('deadlock-with-migration', table));
+    const row = findAdjacent(seen, rowWait, log, 0, 12);
     return [(row ? certain : likely)('locks-in-different-order', row)];
   },
   leavesOpen: 'The log of PostgreSQL has the statements of both transactions.',
@@ -37,8 +37,8 @@ const noConnection: KnownLine = {
   ],
   isVague: true,
   suggests(seen, log) {
-    const down = beside(seen, databaseDown, log, 40, 40);
-    return down ? [likely('database-unreachable', down)] : before(noConnection.causes);
+    const down = findAdjacent(seen, databaseDown, log, 40, 40);
+    return down ? [likely('database-unreachable', down)] : withRemainingCauses(noConnection.causes);
   },
   leavesOpen:
     'An exhausted pool does not say who holds its connections. Compare `queue_time` with `query_time` in the telemetry of the Repo.',

@@ -2,7 +2,7 @@
 import { peerOf, shellFailedForms } from '../log/context';
 import { wrongCookie } from '../log/known/handshake';
 import { illegalHost } from '../log/known/names';
-import { certain, likely, near, possible, shownBy } from '../log/log-line';
+import { certain, findNearby, likely, possible, withDistinguishingValue } from '../log/log-line';
 import { hostOf, isIpv6 } from '../log/node-names';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
@@ -16,9 +16,9 @@ export const shellCannotAttach: Symptom = symptomOf(page, [
     isVague: true,
     suggests(seen, log) {
       const peer = peerOf(seen);
-      if (near(seen, illegalHost, log, 12) || log.all(wrongCookie).length > 0) return [];
+      if (findNearby(seen, illegalHost, log, 12) || log.all(wrongCookie).length > 0) return [];
       if (peer !== undefined && hostOf(peer) === undefined) return [likely('name-without-host'), possible('shell-target-not-running')];
-      if (hostOf(peer) === '') return [shownBy(peer, certain('name-variable-empty'))];
+      if (hostOf(peer) === '') return [withDistinguishingValue(peer, certain('name-variable-empty'))];
       return [
         ...(isIpv6(hostOf(peer)) ? [likely('ipv6-without-inet6')] : []),
         possible('shell-target-not-running'),

@@ -2,11 +2,11 @@
 import { excerpt, LabError } from '../error';
 import type { Run } from '../nodes/run';
 import { AgentError, type Vm } from '../nodes/vm';
-import type { Columns, Created, Row, Scratch, Table, Uncompared } from './database';
-import type { Group, Target } from './plan';
+import type { Columns, CreatedObject, Row, Scratch, Table, UncomparedTable } from './database';
+import type { RepoGroup, Target } from './plan';
 
 /** Redirects the connections of some Repos from their configured databases (`sources`) to a scratch database. */
-export interface Route {
+export interface DatabaseRoute {
   /** The Repo whose user created the database. */
   readonly owner: string;
   readonly repos: readonly string[];
@@ -17,10 +17,10 @@ export interface Route {
 }
 
 /** Reads and restores the contents of one scratch database. Most members are documented on `Database`. */
-export interface Part {
+export interface ScratchAdapter {
   readonly scratch: Scratch;
   readonly tables: readonly Table[];
-  readonly created: readonly Created[];
+  readonly created: readonly CreatedObject[];
   /**
    * Assigns an id range to each table that the migrations created, or to each table added since, starting at range number `first`. Returns
    * the number of the next free range.
@@ -33,41 +33,45 @@ export interface Part {
   withSchemaOf(snapshot: string, extended: string): string;
   rows(): Promise<ReadonlyMap<string, readonly Row[]>>;
   columns(): Promise<Columns>;
-  uncompared(): Promise<readonly Uncompared[]>;
+  uncompared(): Promise<readonly UncomparedTable[]>;
   lockWaits(): Promise<number>;
 }
 
 /** A scratch database that has no schema yet. */
-export interface Empty {
-  readonly route: Route;
+export interface UnmigratedScratch {
+  readonly route: DatabaseRoute;
   /** Call it after the migrations. */
-  open(): Promise<Part>;
+  open(): Promise<ScratchAdapter>;
 }
 
 /** Creates a scratch database. `keeper` is the VM that holds the lab's own connections, and removes the database when it halts. */
-export type Create<Scratch extends Empty> = (run: Run, keeper: Vm, group: Group) => Promise<Scratch>;
+export type CreateScratch<Scratch extends UnmigratedScratch> = (run: Run, keeper: Vm, group: RepoGroup) => Promise<Scratch>;
 
-export function routeOf(group: Group, database: string): Route {
+export function routeOf(group: RepoGroup, database: string): DatabaseRoute {
   const [{ name: owner, target }] = group;
   const [repos, sources] = [group.map(({ name }) => name), group.map((repo) => repo.target)];
   return { owner, repos, sources, scratch: { addresses: target.addresses, database } };
 }
 
 /** Finds the route of the same database in another version of the project, which may have renamed either the Repo or the database. */
-export function counterpartOf({ repos, sources }: Route, others: readonly Route[]): Route | undefined {
+export function counterpartOf({ repos, sources }: DatabaseRoute, others: readonly DatabaseRoute[]): DatabaseRoute | undefined {
   return (
     others.find((other) => other.repos.some((repo) => repos.includes(repo))) ??
     others.find((other) => other.sources[0]?.database === sources[0]?.database)
   );
 }
 
-export const versionsTablesOf = (group: Group): readonly string[] => group.map(({ versionsTable = 'schema_migrations' }) => versionsTable);
+export const versionsTablesOf = (group: RepoGroup): readonly string[] =>
+  group.map(({ versionsTable = 'schema_migrations' }) => versionsTable);
 
 /**
  * Returns a `catch` handler that rethrows an `AgentError` as a `LabError` that starts with advice. Pass `withFrames` to include the stack
  * trace if the user's code ran.
  */
-export function explain(advice: (reason: string) => string, shown: 'message' | 'withFrames' = 'message'): (error: unknown) => never {
+export function rethrowWithAdvice(
+  advice: (reason: string) => string,
+  shown: 'message' | 'withFrames' = 'message',
+): (error: unknown) => never {
   return (error) => {
     throw error instanceof AgentError ? new LabError(`${advice(error.message)}${excerpt(error[shown])}`) : error;
   };

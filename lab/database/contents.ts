@@ -1,6 +1,6 @@
 /** The scratch databases of a run as one `Database`. */
-import type { Empty, Part } from './adapter';
-import type { Columns, Created, Database, Row, Scratch, Snapshot, Table, Uncompared } from './database';
+import type { ScratchAdapter, UnmigratedScratch } from './adapter';
+import type { Columns, CreatedObject, Database, Row, Scratch, Snapshot, Table, UncomparedTable } from './database';
 
 export class ScratchDatabases implements Database {
   initial: Snapshot = {};
@@ -10,12 +10,12 @@ export class ScratchDatabases implements Database {
   #extended: Snapshot = {};
 
   private constructor(
-    private readonly parts: readonly Part[],
+    private readonly parts: readonly ScratchAdapter[],
     readonly isEmbedded: boolean,
   ) {}
 
   /** Call it after the migrations. If given, `initial` is used as the initial state instead of the rows that the migrations wrote. */
-  static async open(databases: readonly Empty[], isEmbedded: boolean, initial?: Snapshot): Promise<Database> {
+  static async open(databases: readonly UnmigratedScratch[], isEmbedded: boolean, initial?: Snapshot): Promise<Database> {
     const opened = new ScratchDatabases(await Promise.all(databases.map((database) => database.open())), isEmbedded);
     for (const part of opened.parts) opened.#ranges = await part.moveIds('migrated', opened.#ranges);
     opened.initial = initial ?? (await opened.snapshot());
@@ -38,7 +38,7 @@ export class ScratchDatabases implements Database {
     return [...new Map(tables.map((table) => [table.name, table])).values()];
   }
 
-  get created(): readonly Created[] {
+  get created(): readonly CreatedObject[] {
     return this.parts.flatMap(({ created }) => created);
   }
 
@@ -85,8 +85,8 @@ export class ScratchDatabases implements Database {
     return Object.fromEntries(await Promise.all(this.parts.map(async (part) => [part.scratch.id, await part.columns()])));
   }
 
-  async uncompared(): Promise<readonly Uncompared[]> {
-    const all: Uncompared[] = [];
+  async uncompared(): Promise<readonly UncomparedTable[]> {
+    const all: UncomparedTable[] = [];
     for (const part of this.parts)
       for (const table of await part.uncompared()) all.push({ ...table, name: this.#qualified(part, table.name) });
     return all;
@@ -98,7 +98,7 @@ export class ScratchDatabases implements Database {
     return count;
   }
 
-  #qualified({ scratch }: Part, table: string): string {
+  #qualified({ scratch }: ScratchAdapter, table: string): string {
     return this.parts.length > 1 ? `${scratch.id}:${table}` : table;
   }
 }

@@ -30,13 +30,13 @@ export interface Column {
 }
 
 /** A schema, or a table in it, that was created after the migrations. */
-export interface Created {
+export interface CreatedObject {
   readonly schema: string;
   readonly table: string | null;
 }
 
 /** A relation that the application can write to, but that the lab neither compares nor restores. */
-export interface Uncompared {
+export interface UncomparedTable {
   readonly name: string;
   /** Such as `materialized view`. */
   readonly kind: string;
@@ -65,7 +65,7 @@ export interface Database {
   /** The tables as of the last call of `rows`, `restore` or `adopt`, except the table of migration versions. */
   readonly tables: readonly Table[];
   /** The schemas and tables created after the migrations, oldest first. Refreshed together with `tables`. */
-  readonly created: readonly Created[];
+  readonly created: readonly CreatedObject[];
   /** The state after the migrations, with the rows that they wrote. */
   readonly initial: Snapshot;
   snapshot(): Promise<Snapshot>;
@@ -83,7 +83,7 @@ export interface Database {
   adopt(): Promise<void>;
   /** Returns the columns by `Scratch.id`, then by table name as written in a snapshot. */
   columns(): Promise<Readonly<Record<string, Columns>>>;
-  uncompared(): Promise<readonly Uncompared[]>;
+  uncompared(): Promise<readonly UncomparedTable[]>;
   /** The committed rows of each table that has any, in no particular order. */
   rows(): Promise<Readonly<Record<string, readonly Row[]>>>;
   /** How many connections to the scratch databases wait for a lock that another connection holds. */

@@ -1,23 +1,27 @@
 /** Normalizes the names of schemas and tables that a scenario creates, so that its runs compare equal even if a tenant's name is random. */
-import type { Created } from './database';
+import type { CreatedObject } from './database';
 
 /** Renames the schemas and tables in the name of a table or the label of a step. */
 export type Rename = (text: string) => string;
 
-const partOf = ({ schema, table }: Created) => table ?? schema;
+const objectName = ({ schema, table }: CreatedObject) => table ?? schema;
 
 /**
  * A setup always creates its objects in the same order, so each is mapped by position to its name in the `first` run. The calls run in
  * varying order, so in the names of their objects each word with a digit becomes `*` instead.
  */
-export function stableNames(first: readonly Created[], afterSetup: readonly Created[], afterCalls: readonly Created[]): Rename {
-  const [original, current] = [first.map(partOf), afterSetup.map(partOf)];
+export function stableNames(
+  first: readonly CreatedObject[],
+  afterSetup: readonly CreatedObject[],
+  afterCalls: readonly CreatedObject[],
+): Rename {
+  const [original, current] = [first.map(objectName), afterSetup.map(objectName)];
   const names = new Map<string, string>();
   for (const [index, name] of current.entries()) {
     const earlier = original[index];
     names.set(name, earlier !== undefined && !current.includes(earlier) && !original.includes(name) ? earlier : name);
   }
-  for (const name of afterCalls.map(partOf))
+  for (const name of afterCalls.map(objectName))
     if (!names.has(name))
       names.set(
         name,

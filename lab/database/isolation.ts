@@ -9,11 +9,11 @@ import type { Project } from '../nodes/project';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import type { Run } from '../nodes/run';
 import { AgentError, TimeoutError, type Vm } from '../nodes/vm';
-import { type Create, type Empty, explain, type Route } from './adapter';
+import { type CreateScratch, type DatabaseRoute, rethrowWithAdvice, type UnmigratedScratch } from './adapter';
 import { ScratchDatabases } from './contents';
 import type { Database, Snapshot } from './database';
-import { type Migrated, type MigrationPlan, migrationNotes, planMigrations } from './migrations';
-import { adapters, type Group, planDatabases, type Repo, serverOf, type Target, unsupportedAdapter } from './plan';
+import { type MigrationPlan, type MigrationResult, migrationNotes, planMigrations } from './migrations';
+import { adapters, planDatabases, type Repo, type RepoGroup, serverOf, type Target, unsupportedAdapter } from './plan';
 import { connectionsOf, createDatabase, templateOf } from './postgres/server';
 import { createFile } from './sqlite/file';
 
@@ -21,19 +21,19 @@ type Refusal = { readonly repo?: string; readonly target: Target } | { readonly 
 
 const describeRepos = request<{ applications: readonly string[] }, readonly Repo[]>('Netsplit.Database', 'repos');
 const missingLoader = request<MigrationPlan, string | null>('Netsplit.Database.Migrations', 'missing_loader');
-const migrate = request<MigrationPlan, Migrated>('Netsplit.Database.Migrations', 'run');
+const migrate = request<MigrationPlan, MigrationResult>('Netsplit.Database.Migrations', 'run');
 const migrateOne = request<{ repo: string; prefix: string | null; file: string; text: string; up: boolean }, null>(
   'Netsplit.Database.Migrations',
   'step',
 );
-const install = request<{ routes: readonly Route[]; sandbox: boolean }, null>('Netsplit.Database.Guard', 'install');
+const install = request<{ routes: readonly DatabaseRoute[]; sandbox: boolean }, null>('Netsplit.Database.Guard', 'install');
 const verify = request<NoArgument, null>('Netsplit.Database.Guard', 'verify');
-const refused = event<Refusal>('database_refused');
+const connectionRefused = event<Refusal>('database_refused');
 
 const migrationTimeoutMs = 60_000;
 
-export interface Copy extends Pick<Isolation, 'guard'> {
-  readonly routes: readonly Route[];
+export interface DatabaseCopy extends Pick<Isolation, 'guard'> {
+  readonly routes: readonly DatabaseRoute[];
   /** Runs the pending migrations in a VM of their own. Returns why they failed, if they did. */
   migrate(): Promise<string | undefined>;
   /** Returns the pids of the PostgreSQL backends that hold an advisory lock. */
@@ -43,7 +43,7 @@ export interface Copy extends Pick<Isolation, 'guard'> {
 }
 
 /** The migrated scratch databases, used as a template so that each cluster gets its own copy. */
-export interface Template {
+export interface DatabaseTemplate {
   readonly repos: number;
   /** The lowest number of free connection slots on any of the servers, measured after the migrations. */
   readonly freeConnections: number;
@@ -51,11 +51,11 @@ export interface Template {
    * Copies the databases. Any that `former`, the copy of an earlier project version, already has is shared instead, with that version's
    * schema.
    */
-  copy(poolLimit: number, former?: Copy): Promise<Copy>;
+  copy(poolLimit: number, former?: DatabaseCopy): Promise<DatabaseCopy>;
 }
 
 /** Connection usage on the database servers. */
-export interface Connections {
+export interface ConnectionUsage {
   /** The number of connections that two nodes and the lab use. */
   readonly own: number;
   /** The lowest number of free connection slots on any of the servers. */
@@ -63,8 +63,8 @@ export interface Connections {
 }
 
 export interface Isolation {
-  connections?(): Promise<Connections>;
-  readonly template?: Template;
+  connections?(): Promise<ConnectionUsage>;
+  readonly template?: DatabaseTemplate;
   /** Runs `text` as a new migration at `file`, which is relative to the project root. Returns a function that reverts it. */
   addMigration?(file: string, text: string): Promise<() => Promise<void>>;
   /** `undefined` if the project configures no Ecto Repo. */
@@ -86,7 +86,7 @@ export async function isolateDatabases(
   asTemplate: boolean,
   initial?: Snapshot,
 ): Promise<Isolation> {
-  const routes: Route[] = [];
+  const routes: DatabaseRoute[] = [];
   const guard = guardOf(run, routes);
 
   const libraries = [...project.applications.map(({ ebin }) => ebin), ...project.dependencies];
@@ -103,7 +103,7 @@ export async function isolateDatabases(
   }
 
   const isEmbedded = groups.some(([{ adapter }]) => adapter === adapters.sqlite);
-  const prepare = async <Scratch extends Empty>(create: Create<Scratch>) => {
+  const prepare = async <Scratch extends UnmigratedScratch>(create: CreateScratch<Scratch>) => {
     const created: Scratch[] = [];
     for (const group of groups) created.push(await create(run, keeper, group));
     routes.push(...created.map(({ route }) => route));
@@ -111,7 +111,7 @@ export async function isolateDatabases(
     await migrateAll(run, project, keeper, groups);
     return created;
   };
-  const open = async (parts: readonly Empty[]): Promise<Isolation> => {
+  const open = async (parts: readonly UnmigratedScratch[]): Promise<Isolation> => {
     const database = await ScratchDatabases.open(parts, isEmbedded, initial);
     return { database, guard, addMigration: (file, text) => addMigration(database, project, keeper, groups, file, text) };
   };
@@ -124,14 +124,19 @@ export async function isolateDatabases(
   const parts = await prepare(createDatabase);
   if (!asTemplate) return { ...(await open(parts)), connections: () => connectionsOf(parts) };
   const template = await templateOf(run, keeper, parts);
-  const copy = async (poolLimit: number, former?: Copy): Promise<Copy> => {
+  const copy = async (poolLimit: number, former?: DatabaseCopy): Promise<DatabaseCopy> => {
     const copied = await template.copy(poolLimit, former?.routes ?? []);
     return { ...copied, guard: guardOf(run, copied.routes), migrate: () => migrateCopy(run, project, groups, copied.routes) };
   };
   return { database: undefined, guard, template: { ...template, copy } };
 }
 
-async function migrateCopy(run: Run, project: Project, groups: readonly Group[], routes: readonly Route[]): Promise<string | undefined> {
+async function migrateCopy(
+  run: Run,
+  project: Project,
+  groups: readonly RepoGroup[],
+  routes: readonly DatabaseRoute[],
+): Promise<string | undefined> {
   const { copy, command, loadInto } = await prepareVm(run, project, 'database', []);
   const vm = run.startVm('the process that runs the new migrations', command);
   try {
@@ -150,7 +155,7 @@ async function migrateCopy(run: Run, project: Project, groups: readonly Group[],
   }
 }
 
-async function addMigration(database: Database, project: Project, keeper: Vm, groups: readonly Group[], file: string, text: string) {
+async function addMigration(database: Database, project: Project, keeper: Vm, groups: readonly RepoGroup[], file: string, text: string) {
   const directory = path.resolve(project.root, path.dirname(file));
   const steps = groups.flatMap((group) =>
     group
@@ -173,7 +178,7 @@ async function addMigration(database: Database, project: Project, keeper: Vm, gr
   );
 }
 
-async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readonly Group[]): Promise<void> {
+async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readonly RepoGroup[]): Promise<void> {
   for (const group of groups) {
     let isMigrated = false;
     for (const repo of group.filter(({ readOnly }) => !readOnly)) {
@@ -184,7 +189,7 @@ async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readon
       const needsLoader = missing && `${unloaded}, and its migrations alone do not build the database. Install \`${missing}\`.`;
       const migrated = await keeper
         .call(migrate, missing ? { ...plan, structure: null } : plan)
-        .catch(explain((reason) => needsLoader ?? migrationAdvice(repo.name, reason, project.mixEnv), 'withFrames'));
+        .catch(rethrowWithAdvice((reason) => needsLoader ?? migrationAdvice(repo.name, reason, project.mixEnv), 'withFrames'));
       if (needsLoader && !migrated.found) throw new LabError(needsLoader);
       if (missing) run.progress(`${unloaded}. Its tables come from the migrations alone.`);
       // Do not warn about missing migrations if another Repo has already migrated this database.
@@ -194,10 +199,10 @@ async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readon
   }
 }
 
-function guardOf(run: Run, routes: readonly Route[]): Isolation['guard'] {
+function guardOf(run: Run, routes: readonly DatabaseRoute[]): Isolation['guard'] {
   const reported = new Set<string>();
   return async (vm, kind) => {
-    vm.on(refused, (refusal) => {
+    vm.on(connectionRefused, (refusal) => {
       const error = refusalError(refusal);
       if (kind === 'node') run.abort(error);
       else if (!reported.has(error.message)) run.progress(`In mix test, ${error.message}`);

@@ -5,11 +5,11 @@ import type { LabNode } from '../nodes/node';
 import { event, request } from '../nodes/protocol';
 import { Relay } from '../nodes/relay';
 import type { Run } from '../nodes/run';
-import type { Copy } from './isolation';
+import type { DatabaseCopy } from './isolation';
 import type { Address } from './plan';
 
 const install = request<{ detours: readonly { server: Address; relay: Address }[] }, null>('Netsplit.Database.Relay', 'install');
-const session = event<number>('database_session');
+const sessionOpened = event<number>('database_session');
 
 export class DatabaseLinks {
   readonly #relay = new Relay();
@@ -19,12 +19,12 @@ export class DatabaseLinks {
   constructor(private readonly run: Run) {}
 
   /** Call it before the node's application starts. */
-  async attach(node: LabNode, { routes }: Copy): Promise<void> {
+  async attach(node: LabNode, { routes }: DatabaseCopy): Promise<void> {
     const detours = routes
       .flatMap(({ scratch }) => scratch.addresses)
       .map(async (server) => ({ server, relay: await this.#open(node.label, server) }));
     if (detours.length === 0) return;
-    node.on(session, (pid) => this.#sessions.set(pid, node.label));
+    node.on(sessionOpened, (pid) => this.#sessions.set(pid, node.label));
     await node.call(install, { detours: await Promise.all(detours) });
   }
 
@@ -43,7 +43,7 @@ export class DatabaseLinks {
   }
 
   /** The nodes that hold an advisory lock. */
-  async lockHolders(databases: Copy): Promise<readonly string[]> {
+  async lockHolders(databases: DatabaseCopy): Promise<readonly string[]> {
     return [...new Set((await databases.lockingSessions()).flatMap((pid) => this.#sessions.get(pid) ?? []))];
   }
 

@@ -19,11 +19,11 @@ export interface MigrationPlan {
   readonly steps: readonly Step[];
 }
 
-type Words = readonly string[];
+type CommandWords = readonly string[];
 type Project = Aliases['projects'][number];
 
 /** Splits one entry of an alias into Mix tasks, including those nested in `do` and `cmd`. */
-function tasksIn(words: Words): readonly Words[] {
+function tasksIn(words: CommandWords): readonly CommandWords[] {
   if (words[0] !== 'do' && words[0] !== 'cmd') return [words];
   const tasks: string[][] = [[]];
   // A quoted command line arrives as one word, so split it.
@@ -42,15 +42,19 @@ function tasksIn(words: Words): readonly Words[] {
  * Expands `mix NAME …` to the tasks that it runs. As in Mix, an alias that names itself runs the original task, which gets the arguments.
  * Otherwise its last task gets them.
  */
-function expand(aliases: Project['aliases'], [name = '', ...args]: Words, open: readonly string[] = []): readonly Words[] {
+function expandAlias(
+  aliases: Project['aliases'],
+  [name = '', ...args]: CommandWords,
+  open: readonly string[] = [],
+): readonly CommandWords[] {
   const tasks = Object.hasOwn(aliases, name) && !open.includes(name) ? aliases[name]?.flatMap(tasksIn) : undefined;
   if (!tasks) return [[name, ...args]];
   const own = tasks.findIndex(([task]) => task === name);
   const receiver = own >= 0 ? own : tasks.length - 1;
-  return tasks.flatMap((task, index) => expand(aliases, index === receiver ? [...task, ...args] : task, [...open, name]));
+  return tasks.flatMap((task, index) => expandAlias(aliases, index === receiver ? [...task, ...args] : task, [...open, name]));
 }
 
-function valuesOf(words: Words, ...flags: readonly string[]): readonly string[] {
+function flagValues(words: CommandWords, ...flags: readonly string[]): readonly string[] {
   return words.flatMap((word, index) => {
     const flag = flags.find((name) => word.startsWith(`${name}=`));
     return flag ? [word.slice(flag.length + 1)] : flags.includes(word) ? words.slice(index + 1, index + 2) : [];
@@ -71,15 +75,15 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
     const directory = directoryOf(application);
     const located = (file: string) => (path.isAbsolute(file) ? file : path.join(directory, file));
     const runs = (name: string, wanted: string) =>
-      expand(aliases, [name]).filter((words) => {
-        const named = valuesOf(words, '-r', '--repo');
+      expandAlias(aliases, [name]).filter((words) => {
+        const named = flagValues(words, '-r', '--repo');
         const isListed = application === null ? repo.listed : repo.listedBy.includes(application);
         return words[0] === wanted && (named.length > 0 ? named.includes(repo.name) : isListed);
       });
     const stepsOf = (name: string) =>
       runs(name, 'ecto.migrate').map((words): Step => {
-        const paths = valuesOf(words, '--migrations-path').map((file) => path.normalize(`${located(file)}/.`));
-        return { paths: paths.length > 0 ? paths : standard.paths, prefix: valuesOf(words, '--prefix').at(-1) ?? null };
+        const paths = flagValues(words, '--migrations-path').map((file) => path.normalize(`${located(file)}/.`));
+        return { paths: paths.length > 0 ? paths : standard.paths, prefix: flagValues(words, '--prefix').at(-1) ?? null };
       });
     // An alias outside `preferred` may migrate only data or tenants. Use it only if it creates the database or includes the default
     // migrations.
@@ -92,8 +96,8 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
       ...['ecto.migrate', ...Object.keys(aliases)].filter((name) => Object.hasOwn(aliases, name) && isWhole(name)),
     ];
     const load = [...preferred, ...Object.keys(aliases)].flatMap((name) => runs(name, 'ecto.load'))[0];
-    const file = load && valuesOf(load, '-d', '--dump-path').at(-1);
-    const isLoaded = load && (isFirst || valuesOf(load, '-r', '--repo').length > 0);
+    const file = load && flagValues(load, '-d', '--dump-path').at(-1);
+    const isLoaded = load && (isFirst || flagValues(load, '-r', '--repo').length > 0);
     return {
       steps: names.map(stepsOf).find((steps) => steps.length > 0) ?? [],
       structure: isLoaded ? { directory, file: file === undefined ? null : located(file) } : null,
@@ -114,7 +118,7 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
 const covers = (step: Step, other: Step) => step.prefix === other.prefix && other.paths.every((file) => step.paths.includes(file));
 
 /** The result of `Netsplit.Database.Migrations.run/1`. */
-export interface Migrated {
+export interface MigrationResult {
   /** Whether a structure dump was loaded or any migration was found. */
   readonly found: boolean;
   /** The planned directories without migrations. */
@@ -123,7 +127,7 @@ export interface Migrated {
   readonly others: readonly string[];
 }
 
-export function migrationNotes({ repo }: MigrationPlan, { found, empty, others }: Migrated): readonly string[] {
+export function migrationNotes({ repo }: MigrationPlan, { found, empty, others }: MigrationResult): readonly string[] {
   const consequence = found ? '' : ', so the lab created no tables for it';
   return [
     ...(empty.length > 0 ? [`${repo} has no migrations in ${empty.join(', ')}${consequence}.`] : []),

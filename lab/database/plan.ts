@@ -39,7 +39,7 @@ export const adapters = { postgres: 'Ecto.Adapters.Postgres', sqlite: 'Ecto.Adap
 type UsedRepo = Repo & { readonly target: Target };
 
 /** The Repos that share one scratch database. The first one creates it. */
-export type Group = readonly [UsedRepo, ...UsedRepo[]];
+export type RepoGroup = readonly [UsedRepo, ...UsedRepo[]];
 
 const isLoopback = (host: string) => /^(?:localhost|127(?:\.\d{1,3}){3}|::1)$/i.test(host);
 
@@ -63,7 +63,7 @@ export function unsupportedAdapter(repo: string, adapter: string): LabError {
 }
 
 /** Groups the Repos by scratch database. `allowedHosts` are the remote servers that the user has allowed. */
-export function planDatabases(repos: readonly Repo[], allowedHosts: readonly string[]): readonly Group[] {
+export function planDatabases(repos: readonly Repo[], allowedHosts: readonly string[]): readonly RepoGroup[] {
   const used: UsedRepo[] = [];
   for (const repo of repos) {
     const { name, adapter, listed, error, configured, target } = repo;

@@ -15,7 +15,7 @@ export interface Program extends Pick<DrillSpec, 'prelude' | 'setup' | 'observe'
   readonly version?: Version | undefined;
 }
 
-export interface Prepared {
+export interface PreparedProgram {
   readonly landmarks: DrillHistory['landmarks'];
   /** The user's function that each expression calls. */
   readonly targets: Readonly<Partial<Record<'setup' | 'observe' | 'write', Place>>>;
@@ -30,7 +30,7 @@ export interface AgentLook extends Look {
 }
 
 /** The return value of a `start` call, encoded so that it can be passed to any node. */
-export interface Started {
+export interface StartResult {
   readonly term: string;
   readonly isPid: boolean;
   readonly isMap: boolean;
@@ -46,7 +46,7 @@ interface AgentCall extends Pick<CallOutcome, 'call' | 'key'> {
 export interface AgentOutcome extends CallOutcome {
   /** A digest of the call's return value. */
   readonly answer?: string;
-  readonly started?: Started;
+  readonly started?: StartResult;
 }
 
 export interface WriteOutcome {
@@ -56,7 +56,7 @@ export interface WriteOutcome {
 }
 
 /** Compiles the expressions and enables `reportEvent`. Call before the application starts. `labels` maps node names to labels. */
-export const prepare = request<{ program: Program; labels: ReadonlyMap<string, Label> }, Prepared>('Netsplit.Drill', 'prepare');
+export const prepare = request<{ program: Program; labels: ReadonlyMap<string, Label> }, PreparedProgram>('Netsplit.Drill', 'prepare');
 /**
  * Polls the node's state. Returns within about two seconds even if a registry hangs; `patient` allows two seconds more.
  * With `observe`, also evaluates the observe expression and each `eventually` invariant, which may take longer. The observed value's
@@ -68,9 +68,9 @@ export const setup = request<NoArgument, string>('Netsplit.Drill', 'setup');
 export const bind = request<{ variables: string }, null>('Netsplit.Drill', 'bind');
 export const write = request<{ i: number; timeoutMs: number }, WriteOutcome>('Netsplit.Drill', 'write');
 export const makeCalls = request<{ calls: readonly AgentCall[] }, readonly AgentOutcome[]>('Netsplit.Drill', 'calls');
-export const clauses = request<NoArgument, readonly Omit<Clause, 'version'>[]>('Netsplit.Drill.Messages', 'clauses');
+export const listHandlerClauses = request<NoArgument, readonly Omit<Clause, 'version'>[]>('Netsplit.Drill.Messages', 'clauses');
 /** Rewrites wall-clock reads so that they can be shifted, and returns notes on those it could not. Call before the application starts. */
 export const prepareClock = request<NoArgument, readonly string[]>('Netsplit.Drill.Clock', 'prepare');
 export const shiftClock = request<{ offsetMs: number }, null>('Netsplit.Drill.Clock', 'shift');
 
-export const reported = event<Report>('drill_report');
+export const reportEvent = event<Report>('drill_report');

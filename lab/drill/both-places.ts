@@ -6,7 +6,7 @@ import { unsharedClauses } from './crossing';
 
 type PlaceOf = (place: Place, version: Version) => Place;
 
-export function withBothPlaces(history: DrillHistory, placeOf: PlaceOf): DrillHistory {
+export function withOldAndNewPlaces(history: DrillHistory, placeOf: PlaceOf): DrillHistory {
   const { drill, landmarks, clusters, deploy } = history;
   // Memoized, because looks share the objects that did not change between them.
   const copies = new Map<object, unknown>();
@@ -14,14 +14,17 @@ export function withBothPlaces(history: DrillHistory, placeOf: PlaceOf): DrillHi
     if (typeof value !== 'object' || value === null || !version) return value;
     if ('path' in value && 'line' in value) return placeOf(value as Place, version) as T;
     if (!copies.has(value))
-      copies.set(value, Array.isArray(value) ? value.map((item) => placed(item, version)) : mapped(value, (part) => placed(part, version)));
+      copies.set(
+        value,
+        Array.isArray(value) ? value.map((item) => placed(item, version)) : mapValues(value, (part) => placed(part, version)),
+      );
     return copies.get(value) as T;
   };
   const placedIn = (timeline: Timeline): Timeline => {
     const versions = new Map<Label, Version>();
     const events = timeline.events.map((event): DrillEvent => {
       if (event.type === 'node' && event.version) versions.set(event.node, event.version);
-      if (event.type === 'look') return { ...event, changed: mapped(event.changed, (look, label) => placed(look, versions.get(label))) };
+      if (event.type === 'look') return { ...event, changed: mapValues(event.changed, (look, label) => placed(look, versions.get(label))) };
       return 'node' in event ? placed(event, versions.get(event.node)) : event;
     });
     return { ...timeline, events };
@@ -32,10 +35,10 @@ export function withBothPlaces(history: DrillHistory, placeOf: PlaceOf): DrillHi
     drill: { ...placed(drill, 'new'), ...(drill.calls && { calls: drill.calls.map((call) => placed({ ...call }, call.only ?? 'new')) }) },
     landmarks: placed(landmarks, 'new'),
     clusters: clusters.map(placedIn),
-    ...(deploy && { deploy: { ...deploy, clauses, alone: mapped(deploy.alone, placedIn) } }),
+    ...(deploy && { deploy: { ...deploy, clauses, alone: mapValues(deploy.alone, placedIn) } }),
   };
 }
 
-function mapped<T extends object>(object: T, change: (value: Required<T>[keyof T], key: string) => unknown): T {
+function mapValues<T extends object>(object: T, change: (value: Required<T>[keyof T], key: string) => unknown): T {
   return Object.fromEntries(Object.entries(object).map(([key, value]) => [key, change(value, key)])) as T;
 }

@@ -1,17 +1,17 @@
 /** Makes a drill's `start`, `change`, `read` and `remove` calls on a node, and records how they end. */
 import type { CallOutcome, CallOutline } from '../history/traffic';
 import { takesKey } from '../oracles/drill/text';
-import { type AgentOutcome, makeCalls, type Started } from './agent';
+import { type AgentOutcome, makeCalls, type StartResult } from './agent';
 import type { Cluster } from './cluster';
 import type { Member } from './member';
 
-export type Wanted = Pick<CallOutcome, 'call' | 'key'>;
+export type KeyedCall = Pick<CallOutcome, 'call' | 'key'>;
 
 const replyTimeoutMs = 60_000;
 
 export class Caller {
   /** The results of `start` calls, keyed by call index and key. */
-  readonly #started = new Map<string, Started & { readonly on: Member }>();
+  readonly #started = new Map<string, StartResult & { readonly on: Member }>();
   readonly #lastReads = new WeakMap<Member, string>();
   /**
    * Pids returned for keys up to this one are stale, since a fault may have moved their processes. Higher keys are used only between two
@@ -29,7 +29,7 @@ export class Caller {
   }
 
   /** Pairs each call with each key. A call that takes no key appears once. */
-  forKeys(calls: readonly number[], keys: readonly number[]): readonly Wanted[] {
+  forKeys(calls: readonly number[], keys: readonly number[]): readonly KeyedCall[] {
     const hasKey = (call: number) => this.calls[call]?.role === 'start' || takesKey(this.calls[call]?.text ?? '');
     return calls.flatMap((call) => (hasKey(call) ? keys : keys.slice(0, 1)).map((key) => ({ call, key })));
   }
@@ -42,7 +42,7 @@ export class Caller {
    * Makes the calls on `member`, skipping those that it cannot make. With `unjudged` the outcomes are not recorded, so the calls may fail,
    * like a read of a key that does not exist yet.
    */
-  async make(member: Member, wanted: readonly Wanted[], i: number, unjudged = false): Promise<readonly AgentOutcome[]> {
+  async make(member: Member, wanted: readonly KeyedCall[], i: number, unjudged = false): Promise<readonly AgentOutcome[]> {
     const calls = wanted.flatMap(({ call, key }) => {
       const { role, text = '', only } = this.calls[call] ?? {};
       const started = /\bstarted\b/.test(text) ? this.#startedFor(member, call, key, text) : null;

@@ -1,6 +1,6 @@
 /** How many clusters of a drill run at the same time. */
 
-import type { Template } from '../database/isolation';
+import type { DatabaseTemplate } from '../database/isolation';
 import { thisMachine } from '../nodes/machine';
 
 export interface Capacity {
@@ -19,7 +19,7 @@ const connectionsPerRepo = 4;
 export function capacityOf(
   nodes: number,
   wanted: number,
-  template: Pick<Template, 'repos' | 'freeConnections'> | undefined,
+  template: Pick<DatabaseTemplate, 'repos' | 'freeConnections'> | undefined,
   machine = thisMachine(),
 ): Capacity {
   // Some connections are left to the server's other users.

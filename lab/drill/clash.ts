@@ -2,16 +2,16 @@
  * Builds findings for failures that occur only when two versions are mixed. Each names the incompatibility, its location in both versions,
  * and a two-step release that avoids it.
  */
-import { shortened } from '../../core/text/words';
+import { truncateLine } from '../../core/text/words';
 import type { DrillHistory, Timeline } from '../history/drill';
 import type { Place } from '../history/place';
 import { type Cause, causesOf } from '../oracles/drill/causes';
-import type { Suspect } from '../oracles/drill/mixture';
-import { crossingOf } from './crossing';
+import type { SuspectedClash } from '../oracles/drill/mixed-versions';
+import { findCrossVersionMessage } from './crossing';
 import { describeFailure } from './failure';
 import type { DrillFailure } from './result';
 
-interface Kind {
+interface ClashKind {
   /** Matches the error text. A capture group, if present, distinguishes clashes of this kind. */
   readonly error: RegExp;
   readonly what: string;
@@ -20,24 +20,24 @@ interface Kind {
   readonly isAtCaller?: boolean;
 }
 
-const schema: Kind = {
+const schemaClash: ClashKind = {
   error: /Postgrex\.Error|Ecto\.ConstraintError|cannot load .* as type/,
   what: 'on the migrated database',
   releases: ['code that works with both schemas, such as without the column', 'the migration'],
 };
-const job: Kind = {
+const jobClash: ClashKind = {
   error: /^job (\S+)/,
   what: 'on a job that the other version inserted',
   releases: ['a worker that runs both kinds of job', 'the code that inserts the new kind; keep the old clause until its jobs are done'],
 };
-const data: Kind = {
+const dataClash: ClashKind = {
   error: /(?:)/,
   what: 'only in a cluster that has had both versions',
   releases: ['code that reads both the old and the new form', 'the code that sends or stores the new form'],
 };
-const kinds: readonly Kind[] = [
-  schema,
-  job,
+const clashKinds: readonly ClashKind[] = [
+  schemaClash,
+  jobClash,
   {
     error: /BadFunctionError|badfun|function #Function</,
     what: 'on a closure, which runs only in the version that made it',
@@ -55,20 +55,20 @@ const kinds: readonly Kind[] = [
     what: 'on a message that only one version knows',
     releases: ['receivers that accept both messages', 'the senders of the new one'],
   },
-  { ...data, error: /KeyError|BadStructError|BadMapError/, what: 'on a struct or map that differs between the versions' },
+  { ...dataClash, error: /KeyError|BadStructError|BadMapError/, what: 'on a struct or map that differs between the versions' },
 ];
 
-function kindOf({ raised, problem }: Suspect): { readonly kind: Kind; readonly key: string } {
+function kindOf({ raised, problem }: SuspectedClash): { readonly kind: ClashKind; readonly key: string } {
   const text = `${raised?.inJob ? `job ${problem.subject} ` : ''}${raised?.error}`;
-  const kind = kinds.find(({ error }) => error.test(text)) ?? data;
+  const kind = clashKinds.find(({ error }) => error.test(text)) ?? dataClash;
   return { kind, key: `${kind.what} ${kind.error.exec(text)?.[1]}` };
 }
 
 type Failure = Omit<DrillFailure, 'runs' | 'cluster'>;
 
 /** Groups the clashes into failures. An exit or data loss that accompanies an exception is treated as its consequence. */
-export function describeClashes(history: DrillHistory, timeline: Timeline, clashes: readonly Suspect[]): readonly Failure[] {
-  const rank = (each: Suspect) => {
+export function describeClashes(history: DrillHistory, timeline: Timeline, clashes: readonly SuspectedClash[]): readonly Failure[] {
+  const rank = (each: SuspectedClash) => {
     if (!each.problem.place) return 3;
     if (each.problem.kind === 'crash') return 1;
     // A call that exits may only have been waiting for the process that crashed.
@@ -76,17 +76,17 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
   };
   const raised = clashes.filter((each) => each.raised).sort((a, b) => rank(a) - rank(b));
   const others = clashes.filter((each) => !each.raised);
-  const describe = (cause: Cause, kind: Kind, error = ''): Failure => {
+  const describe = (cause: Cause, kind: ClashKind, error = ''): Failure => {
     const failure = describeFailure(history, timeline, cause);
-    const crossing = crossingOf(
+    const crossing = findCrossVersionMessage(
       history,
       clashes.filter((each) => cause.sightings.includes(each) || (each.raised && cause.consequences.includes(each))),
     );
-    const remedy = `Release in two steps: first ${kind.releases[0]}; when every node runs that, ${kind.releases[1]}.`;
+    const advice = `Release in two steps: first ${kind.releases[0]}; when every node runs that, ${kind.releases[1]}.`;
     const details = [
       ...failure.details,
-      ...(crossing?.details ?? placesOf(history, failure.place, kind === schema ? error : undefined)),
-      remedy,
+      ...(crossing?.details ?? versionLocationLines(history, failure.place, kind === schemaClash ? error : undefined)),
+      advice,
     ];
     const placed = crossing && {
       place: crossing.place,
@@ -102,12 +102,12 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
     };
   };
   // A change that one module silently ignores is unrelated to an exception in another module.
-  const isApart = ({ problem }: Suspect) =>
+  const isApart = ({ problem }: SuspectedClash) =>
     raised.length === 0 || (problem.kind === 'change-unheard' && !raised.some((each) => each.problem.place?.path === problem.place?.path));
-  const quiet = causesOf(others.filter(isApart)).map((cause) => describe(cause, data));
+  const quiet = causesOf(others.filter(isApart)).map((cause) => describe(cause, dataClash));
 
   const firsts = raised.filter((each) => each === raised.find((other) => kindOf(other).key === kindOf(each).key));
-  const causeOf = ({ problem }: Suspect) => firsts.find((each) => each.problem.place?.path === problem.place?.path) ?? firsts[0];
+  const causeOf = ({ problem }: SuspectedClash) => firsts.find((each) => each.problem.place?.path === problem.place?.path) ?? firsts[0];
   const loud = firsts.map((first): Failure => {
     const { kind, key } = kindOf(first);
     const same = raised.filter((each) => each !== first && kindOf(each).key === key);
@@ -116,7 +116,7 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
       kind,
       first.raised?.error,
     );
-    const subject = shortened(first.problem.subject, 60);
+    const subject = truncateLine(first.problem.subject, 60);
     return {
       ...failure,
       severity: 'error',
@@ -130,7 +130,7 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
  * Returns one detail line for each version's location. For a database error, the new location is the migration that mentions the column,
  * table or constraint in the error.
  */
-function placesOf({ drill, deploy }: DrillHistory, place: Place, sqlError: string | undefined): readonly string[] {
+function versionLocationLines({ drill, deploy }: DrillHistory, place: Place, sqlError: string | undefined): readonly string[] {
   const name = /(?:column|relation|constraint|field) ["`:]*(?:\w+\.)?(\w+)/.exec(sqlError ?? '')?.[1];
   const migrations = sqlError === undefined ? [] : (deploy?.migrations ?? []);
   const now = (migrations.find(({ text }) => text.split(/\W+/).includes(name ?? '.')) ?? migrations[0])?.place ?? place;

@@ -5,15 +5,15 @@ import type { Version } from '../history/versions';
 import { type LabNode, start, startTimeoutMs } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
 import type { LinkState } from '../nodes/relay';
-import { look, reported, shiftClock } from './agent';
+import { look, reportEvent, shiftClock } from './agent';
 import { Discovery, discoveryStarted, joinPeers } from './discovery';
-import { type Cause, isAlive, type Member, unlessEnded, withApplication } from './member';
+import { applicationMembers, type ExitCause, ignoreNodeExit, isAlive, type Member } from './member';
 import { Recorder } from './recorder';
-import { checkContacts, explainFailedBoot, whileLoadingModules } from './startup';
+import { checkNoUnknownNodes, explainFailedBoot, whileLoadingModules } from './startup';
 import { defaultTickMs, tickMsOn } from './tick-time';
-import type { Traits } from './traits';
+import type { ProjectTraits } from './traits';
 
-const permanent = request<NoArgument, readonly string[]>('Netsplit.Node', 'permanent');
+const permanentApplications = request<NoArgument, readonly string[]>('Netsplit.Node', 'permanent');
 
 /** Kubernetes' default grace period. */
 const stopTimeoutMs = 30_000;
@@ -23,7 +23,7 @@ export interface ClusterOptions {
   /** The Erlang node name of each label that may be used. */
   readonly names: ReadonlyMap<Label, string>;
   readonly mixEnv: string;
-  readonly traits: Traits;
+  readonly traits: ProjectTraits;
   readonly signal: AbortSignal;
   /** Runs in each new VM before the application starts. */
   prepare(node: LabNode, version?: Version): Promise<void>;
@@ -47,7 +47,7 @@ export class Cluster extends Recorder {
 
   /** The nodes that have the application (not the console), sorted by label. */
   get members(): readonly Member[] {
-    return withApplication(this.#members);
+    return applicationMembers(this.#members);
   }
 
   get up(): readonly Label[] {
@@ -73,11 +73,11 @@ export class Cluster extends Recorder {
       this.#members.set(label, member);
       void node.vm.exited.then((status) => this.#onExit(member, status));
       if (label === consoleLabel) return;
-      const fatal = await node.call(permanent, {});
-      node.on(reported, (report) => this.#onReport(member, report, fatal));
+      const fatal = await node.call(permanentApplications, {});
+      node.on(reportEvent, (report) => this.#onReport(member, report, fatal));
       node.on(
         discoveryStarted,
-        () => void this.#discovery.reveal([member]).catch((error) => this.signal.aborted || this.options.fail(error)),
+        () => void this.#discovery.makeDiscoverable([member]).catch((error) => this.signal.aborted || this.options.fail(error)),
       );
       await this.options.prepare(node, version);
     });
@@ -151,7 +151,7 @@ export class Cluster extends Recorder {
     const member = this.member(label);
     if (member.state !== 'up') return;
     this.record({ type: 'clock', node: label, offsetMs });
-    await this.race(unlessEnded(member, member.node.call(shiftClock, { offsetMs })));
+    await this.race(ignoreNodeExit(member, member.node.call(shiftClock, { offsetMs })));
   }
 
   /** Runs the new version's migrations, and returns whether they succeeded. */
@@ -190,7 +190,7 @@ export class Cluster extends Recorder {
   /** Throws if the application has tried to reach a node that the drill does not have. */
   async checkNames(): Promise<void> {
     const asked = this.members.filter(({ state }) => state === 'up' || state === 'booting');
-    await this.race(checkContacts(asked, this.options.names));
+    await this.race(checkNoUnknownNodes(asked, this.options.names));
   }
 
   async close(): Promise<void> {
@@ -202,7 +202,7 @@ export class Cluster extends Recorder {
     return this.options.names.get(label) ?? label;
   }
 
-  #set(member: Member, state: NodeState, cause: Cause = {}): void {
+  #set(member: Member, state: NodeState, cause: ExitCause = {}): void {
     member.state = state;
     // Remove the route to a dead node, since another program may reuse its port.
     if (!isAlive(member)) this.group.relay.route(member.node.label, undefined);
@@ -218,7 +218,7 @@ export class Cluster extends Recorder {
       (member) => newcomers.includes(member) || (isAlive(member) && member.state !== 'loaded' && member.state !== 'frozen'),
     );
     const labels = [...this.#members.keys()];
-    await this.#discovery.tell(present, (node) => this.group.introduce(node, this.options.names, labels));
+    await this.#discovery.runOnEach(present, (node) => this.group.introduce(node, this.options.names, labels));
     // Refresh the discovery list: the other nodes may still list a restarting node from its previous run.
     await this.#discovery.advertise(newcomers);
     for (const member of newcomers) {
@@ -263,7 +263,7 @@ export class Cluster extends Recorder {
       this.#set(member, 'exited', { reason: `its VM ended${status === null ? ' on a signal' : ` with status ${status}`}` });
   }
 
-  #end(member: Member, state: NodeState, cause: Cause): Promise<void> {
+  #end(member: Member, state: NodeState, cause: ExitCause): Promise<void> {
     this.#set(member, state, cause);
     return member.node.end('SIGKILL');
   }

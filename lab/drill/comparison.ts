@@ -1,11 +1,11 @@
 /** Diffs the observed values element by element. Values can be large, so the history stores only a sample of the relevant elements. */
 import { createHash } from 'node:crypto';
-import { shortened } from '../../core/text/words';
+import { truncateLine } from '../../core/text/words';
 import type { Elements, Label, Look, ObservedValue } from '../history/drill';
 import type { AgentLook } from './agent';
 
-const mostShown = 10;
-const longest = 120;
+const maxShownElements = 10;
+const maxElementLength = 120;
 
 interface Value {
   readonly elements: readonly string[];
@@ -44,26 +44,29 @@ export class Comparison {
     this.#values = new Map(expected && this.expected ? [...values, [this.expected, expected]] : values);
 
     const lists = [...values.values()].map(({ elements }) => elements);
-    const shared = lists.reduce((common, list) => without(common, without(common, list)));
+    const shared = lists.reduce((common, list) => multisetDifference(common, multisetDifference(common, list)));
     return looks.map((look) => {
       if (!look?.observed || !('digest' in look.observed)) return look;
       const { text, digest } = look.observed;
       const { elements = [], nodes } = values.get(digest) ?? {};
-      const others = lists.flatMap((list) => (list === elements ? [] : without(list, shared).slice(0, mostShown)));
-      const unshared = values.size > 1 && { unshared: this.#shown(without(elements, shared), others) };
+      const others = lists.flatMap((list) => (list === elements ? [] : multisetDifference(list, shared).slice(0, maxShownElements)));
+      const unshared = values.size > 1 && { unshared: this.#shown(multisetDifference(elements, shared), others) };
       const change = expected && digest !== this.expected && this.#change(expected.elements, elements);
       return { ...look, observed: { text, digest, ...unshared, ...change, ...(nodes && { nodes }) } };
     });
   }
 
   #change(before: readonly string[], now: readonly string[]): Pick<ObservedValue, 'lost' | 'added'> {
-    const [lost, added] = [without(before, now), without(now, before)];
+    const [lost, added] = [multisetDifference(before, now), multisetDifference(now, before)];
     return { lost: this.#shown(lost, added), added: this.#shown(added, lost) };
   }
 
   #shown(elements: readonly string[], others: readonly string[]): Elements {
-    const rivals = others.slice(0, 10 * mostShown).map(this.hide);
-    return { count: elements.length, some: elements.slice(0, mostShown).map((element) => aroundDifference(this.hide(element), rivals)) };
+    const rivals = others.slice(0, 10 * maxShownElements).map(this.hide);
+    return {
+      count: elements.length,
+      some: elements.slice(0, maxShownElements).map((element) => shortenAroundDifference(this.hide(element), rivals)),
+    };
   }
 
   #nodesIn(elements: readonly string[]): ObservedValue['nodes'] {
@@ -72,14 +75,16 @@ export class Comparison {
       const word = new RegExp(`(?<![\\w-])${name.replaceAll('.', '\\.')}(?![\\w-]|\\.\\w)`);
       const own = candidates.filter((element) => word.test(element)).sort();
       const digest = createHash('sha256').update(own.join('\n')).digest('hex').slice(0, 16);
-      return own.length > 0 ? [[label, { text: shortened(own.slice(0, mostShown).map(this.hide).join(', '), 300), digest }] as const] : [];
+      return own.length > 0
+        ? [[label, { text: truncateLine(own.slice(0, maxShownElements).map(this.hide).join(', '), 300), digest }] as const]
+        : [];
     });
     return named.length > 0 ? Object.fromEntries(named) : undefined;
   }
 }
 
 /** Multiset difference: each entry of `others` removes one equal element. */
-function without(elements: readonly string[], others: readonly string[]): readonly string[] {
+function multisetDifference(elements: readonly string[], others: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const other of others) counts.set(other, (counts.get(other) ?? 0) + 1);
   return elements.filter((element) => {
@@ -90,13 +95,13 @@ function without(elements: readonly string[], others: readonly string[]): readon
 }
 
 /** Shortens a long element to its start plus the part where it first differs from the most similar of `others`. */
-function aroundDifference(element: string, others: readonly string[]): string {
+function shortenAroundDifference(element: string, others: readonly string[]): string {
   const sharedWith = (other: string) => {
     let length = 0;
     while (length < element.length && element[length] === other[length]) length++;
     return length;
   };
-  const from = Math.max(0, ...others.filter((other) => other !== element).map(sharedWith)) - longest / 4;
-  if (element.length <= longest || from < longest / 2) return shortened(element, longest);
-  return `${element.slice(0, longest / 3)} … ${shortened(element.slice(from), (2 * longest) / 3)}`;
+  const from = Math.max(0, ...others.filter((other) => other !== element).map(sharedWith)) - maxElementLength / 4;
+  if (element.length <= maxElementLength || from < maxElementLength / 2) return truncateLine(element, maxElementLength);
+  return `${element.slice(0, maxElementLength / 3)} … ${truncateLine(element.slice(from), (2 * maxElementLength) / 3)}`;
 }

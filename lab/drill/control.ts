@@ -12,7 +12,7 @@ const firstRunMs = 5000;
 const marginMs = 3000;
 const catchUpMs = 20_000;
 /** More rounds of changes than a default chain of scenarios makes. */
-const usualRounds = 16;
+const defaultChangeRounds = 16;
 
 export class Control {
   /** Resolves when the node has booted or waits for other nodes, and clusters may start. */
@@ -37,7 +37,7 @@ export class Control {
       this.onStep('one node runs alone, as a control');
       if (stage.traffic && stage.cluster.up.length > 0) await this.#exercised;
       await stage.hold(stage.traits.warmUpMs + firstRunMs);
-      await this.#changeUpTo(stage, usualRounds);
+      await this.#changeUpTo(stage, defaultChangeRounds);
       await stage.cluster.close();
       return stage;
     });

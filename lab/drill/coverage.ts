@@ -1,18 +1,18 @@
 /** Summarizes which parts of the application a drill checked and which it did not. */
 
-import { counted, enumerated, shortened } from '../../core/text/words';
+import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
 import type { DrillHistory, Look } from '../history/drill';
 import { availabilityOf } from '../oracles/drill/availability';
 import { type Baseline, viewKey } from '../oracles/drill/baseline';
-import { splitReads } from '../oracles/drill/exclusive-reads';
+import { splitBrainReads } from '../oracles/drill/exclusive-reads';
 import type { Examination } from '../oracles/drill/index';
-import { isAbout } from '../oracles/drill/invariants';
+import { invariantCovers } from '../oracles/drill/invariants';
 import { subjectOf } from '../oracles/drill/names';
 import { mustSurvive } from '../oracles/drill/observed';
 import { ownCodeOf, reachesOwnCode } from '../oracles/drill/own-code';
 import { checkedByScript } from '../oracles/drill/script';
 import { isRole, stateOf } from '../oracles/drill/state';
-import { calledIn, listOf, nodesText } from '../oracles/drill/text';
+import { calledFunctionName, listOf, nodesText } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
 import type { DrillResult, ScenarioOutcome } from './result';
 import { trafficCoverage } from './traffic-coverage';
@@ -61,7 +61,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   const isOwnData = data.some(reachesOwnCode) || (survives && reachesOwnCode(expressions.setup));
   const ownInvariants = invariants.filter((invariant) =>
     invariant.kind === 'unique-name'
-      ? records.some((record) => isAbout(invariant, record) && ownCode.isName(record))
+      ? records.some((record) => invariantCovers(invariant, record) && ownCode.isName(record))
       : reachesOwnCode(invariant),
   );
   const notOwn = [
@@ -82,10 +82,10 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   };
   const foreign = [...lasting.filter((name) => !own.names.includes(name)), ...views.filter((view) => !own.views.includes(view))];
   const amounts = [
-    ...(own.names.length > 0 ? [counted(own.names.length, 'cluster-wide name')] : []),
-    ...(own.views.length > 0 ? [counted(own.views.length, 'membership')] : []),
+    ...(own.names.length > 0 ? [countWithNoun(own.names.length, 'cluster-wide name')] : []),
+    ...(own.views.length > 0 ? [countWithNoun(own.views.length, 'membership')] : []),
     ...(own.expressions.length > 0
-      ? [counted(own.expressions.length, own.expressions.length === traffic.checked.length ? 'call' : 'expression')]
+      ? [countWithNoun(own.expressions.length, own.expressions.length === traffic.checked.length ? 'call' : 'expression')]
       : []),
   ];
   const availability = availabilityOf(history);
@@ -96,7 +96,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   const doubts = [...traffic.doubts];
   for (const invariant of invariants) {
     const { kind, name } = invariant;
-    const isNamed = records.some((record) => isAbout(invariant, record));
+    const isNamed = records.some((record) => invariantCovers(invariant, record));
     if (kind === 'at-most-one' && !isNamed) doubts.push(`"${name}" was never true on any node, so it was not tested.`);
     if (kind === 'unique-name' && !isNamed) doubts.push(`No process was ever registered as ${name}, so it was not tested.`);
     if (kind === 'always' && looks.length > 0 && looks.every((look) => look.unread.some((what) => what.includes(name)))) {
@@ -105,7 +105,9 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   }
   if (expressions.write && acknowledged === 0) {
     const answer = attempts.find((write) => write.answer)?.answer;
-    doubts.push(`No write was acknowledged, so none could be checked${answer ? `. The first answer was ${shortened(answer, 200)}` : ''}.`);
+    doubts.push(
+      `No write was acknowledged, so none could be checked${answer ? `. The first answer was ${truncateLine(answer, 200)}` : ''}.`,
+    );
   } else if (expressions.write && !wasRead) doubts.push('The writes were never read back: --observe must return the stored counters.');
   else if (expressions.observe && !wasRead) doubts.push(`${expressions.observe.text} never returned a value.`);
   else if (expressions.observe && baseline.observationDrifts) {
@@ -114,23 +116,23 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
 
   const some = (items: readonly string[]) =>
     listOf(
-      items.map((item) => shortened(item, 60)),
+      items.map((item) => truncateLine(item, 60)),
       4,
     );
   const uncounted =
     notOwn.length > 0 && `Not counted as your own code: ${some(notOwn)}. An expression counts if it calls or names one of your modules.`;
   const uncalled = [...(history.explored?.leftOut ?? []), ...(history.explored?.dropped ?? [])].map(({ name }) => name);
-  const splits = [...splitReads(history)];
-  const predicate = splits.find(({ text }) => calledIn(text).endsWith('?'));
+  const splits = [...splitBrainReads(history)];
+  const predicate = splits.find(({ text }) => calledFunctionName(text).endsWith('?'));
   const split = predicate ?? splits[0];
   const twoLeaders =
     split &&
-    `Two leaders during a partition: ${calledIn(split.text)} held on ${nodesText(split.nodes)}. Unless your design allows that, forbid it with --at-most-one.`;
+    `Two leaders during a partition: ${calledFunctionName(split.text)} held on ${nodesText(split.nodes)}. Unless your design allows that, forbid it with --at-most-one.`;
   const gaps = [
     twoLeaders,
     amounts.length === 0 && uncounted,
     acknowledged > 0 && writes.unchecked === acknowledged && 'No write was read back after the last fault, so a loss would not show.',
-    ...invariants.map(({ name }) => unreadGap(name, unread)),
+    ...invariants.map(({ name }) => uncheckedInvariantAdvice(name, unread)),
     uncalled.length > 0 && `Not called: ${some(uncalled)}.`,
   ].filter((line) => typeof line === 'string');
   const coverage = [
@@ -140,9 +142,9 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     !history.control.events.some((event) => event.type === 'node' && event.state === 'up') &&
       'The application did not start on a single node, so crashes could not be compared with a control run.',
     amounts.length > 0
-      ? `Checked of your own code: ${enumerated(amounts)}.`
+      ? `Checked of your own code: ${joinWithAnd(amounts)}.`
       : 'Checked of your own code: no name, group or state, only that it keeps running.',
-    lasting.length > 0 && `Watched ${counted(lasting.length, 'cluster-wide name')}: ${some(lasting)}.`,
+    lasting.length > 0 && `Watched ${countWithNoun(lasting.length, 'cluster-wide name')}: ${some(lasting)}.`,
     views.length > 0 && `Compared across nodes: ${some(views)}.`,
     foreign.length > 0 &&
       `Of these, ${foreign.length === 1 ? 'one belongs' : `${foreign.length} belong`} to dependencies: ${some(foreign)}.`,
@@ -151,8 +153,9 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     eventual?.length && `Checked whenever the cluster had settled: ${some(eventual)}.`,
     expressions.write && attempts.length > 0 && writesText(writes),
     writes.unchecked > 0 &&
-      `Not checked: ${counted(writes.unchecked, 'acknowledged write')}, made after the last read or not readable after the last fault.`,
-    availability.calls > 0 && `Availability: ${counted(availability.calls, 'write')} had to succeed, during a deploy or after recovery.`,
+      `Not checked: ${countWithNoun(writes.unchecked, 'acknowledged write')}, made after the last read or not readable after the last fault.`,
+    availability.calls > 0 &&
+      `Availability: ${countWithNoun(availability.calls, 'write')} had to succeed, during a deploy or after recovery.`,
     availability.usual.length > 0 && `Not counted as an outage, because it also occurs without a fault: ${some(availability.usual)}.`,
     !expressions.write &&
       wasRead &&
@@ -172,10 +175,10 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     !expressions.observe &&
       !hasCalls &&
       ownCode.otherModules.length > 0 &&
-      `Watched only for crashes and deadlocks: the processes of ${counted(ownCode.otherModules.length, 'module')} of yours, ${some(ownCode.otherModules)}.`,
+      `Watched only for crashes and deadlocks: the processes of ${countWithNoun(ownCode.otherModules.length, 'module')} of yours, ${some(ownCode.otherModules)}.`,
     expressions.observe && !expressions.write && 'Not watched: whether calls succeed during a deploy. Check that with --write.',
     names.length > lasting.length &&
-      `Not watched for a takeover: ${counted(names.length - lasting.length, 'name')} held for less than a second.`,
+      `Not watched for a takeover: ${countWithNoun(names.length - lasting.length, 'name')} held for less than a second.`,
     tooling.length > 0 && `Not watched: the names of dependencies that production does not have, ${some(tooling)}.`,
     unshared.length > 0 && `Not compared, because they never spanned nodes: ${some(unshared)}.`,
     unread.length > 0 && `Skipped on a node while it could not be read there: ${some(unread)}.`,
@@ -198,10 +201,10 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
 }
 
 /** Returns advice for an invariant that raised or returned a non-boolean. Timeouts are ignored, since they are expected during a fault. */
-function unreadGap(name: string, unread: readonly string[]): string | undefined {
+function uncheckedInvariantAdvice(name: string, unread: readonly string[]): string | undefined {
   const prefix = `the invariant ${JSON.stringify(name)}: `;
   const why = unread.find((what) => what.startsWith(prefix) && what !== `${prefix}no answer`)?.slice(prefix.length);
-  return why && `"${name}" was not checked while it failed (${shortened(why, 100)}). Make it return true or false then too.`;
+  return why && `"${name}" was not checked while it failed (${truncateLine(why, 100)}). Make it return true or false then too.`;
 }
 
 /** Advises repeating `boot-together` if it passed in a single run, since boot races are intermittent. */

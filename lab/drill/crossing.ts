@@ -5,27 +5,27 @@
 import type { DrillHistory } from '../history/drill';
 import type { Place } from '../history/place';
 import type { Clause, Version } from '../history/versions';
-import type { Suspect } from '../oracles/drill/mixture';
+import type { SuspectedClash } from '../oracles/drill/mixed-versions';
 import type { DrillStep } from './result';
 
-export interface Crossing {
+export interface CrossVersionMessage {
   readonly place: Place;
   readonly steps: readonly Omit<DrillStep, 'at'>[];
   readonly details: readonly string[];
 }
 
-const mostSenders = 2;
+const maxSenders = 2;
 
 /** The clauses of either version that the other lacks. */
 export function unsharedClauses(clauses: readonly Clause[]): readonly Clause[] {
   const keyOf = ({ handler, pattern }: Clause, version: Version) => `${version} ${handler} ${pattern}`;
   const known = new Set(clauses.map((clause) => keyOf(clause, clause.version)));
-  return clauses.filter((clause) => !known.has(keyOf(clause, otherThan(clause.version))));
+  return clauses.filter((clause) => !known.has(keyOf(clause, otherVersion(clause.version))));
 }
 
-const otherThan = (version: Version): Version => (version === 'old' ? 'new' : 'old');
+const otherVersion = (version: Version): Version => (version === 'old' ? 'new' : 'old');
 
-function explains(clause: Clause, { raised, problem }: Suspect): boolean {
+function clauseExplains(clause: Clause, { raised, problem }: SuspectedClash): boolean {
   if (!raised) return problem.kind === 'change-unheard' && clause.senders.some((sender) => sender.function === problem.subject);
   return clause.version !== raised.version && clause.message === raised.message;
 }
@@ -34,9 +34,9 @@ function explains(clause: Clause, { raised, problem }: Suspect): boolean {
  * Returns the message that best explains `suspects`, which form one finding. Prefers a clause in the failing module, then one of the new
  * version, whose lines match the working tree.
  */
-export function crossingOf({ deploy }: DrillHistory, suspects: readonly Suspect[]): Crossing | undefined {
+export function findCrossVersionMessage({ deploy }: DrillHistory, suspects: readonly SuspectedClash[]): CrossVersionMessage | undefined {
   const fitting = (deploy?.clauses ?? []).flatMap((clause) => {
-    const suspect = suspects.find((each) => explains(clause, each));
+    const suspect = suspects.find((each) => clauseExplains(clause, each));
     return suspect ? [{ clause, isReceiver: clause.handler.startsWith(`${suspect.problem.module}.handle_`) }] : [];
   });
   const rank = ({ clause, isReceiver }: (typeof fitting)[number]) => (isReceiver ? 0 : 2) + (clause.version === 'new' ? 0 : 1);
@@ -44,10 +44,8 @@ export function crossingOf({ deploy }: DrillHistory, suspects: readonly Suspect[
   if (!best) return undefined;
   const { version, handler, message, place, senders } = best.clause;
   const lines = [
-    ...senders
-      .slice(0, mostSenders)
-      .map((sender) => ({ text: `${sender.function} of the ${version} version sends ${message}`, ...sender })),
-    { text: `the ${otherThan(version)} version lacks this clause of ${handler} for ${message}`, place },
+    ...senders.slice(0, maxSenders).map((sender) => ({ text: `${sender.function} of the ${version} version sends ${message}`, ...sender })),
+    { text: `the ${otherVersion(version)} version lacks this clause of ${handler} for ${message}`, place },
   ];
   const where = (place: Place) => {
     const { path, line } = (version === 'old' && place.old) || place;

@@ -4,7 +4,7 @@ import { elixirString, fileStemOf } from '../../core/text/elixir';
 import { clause } from '../source';
 import type { DrillSpec } from './spec';
 
-const legend = [
+const callsHelpComment = [
   '  # Each call is made for each `key`: a `start` once, a `change` again after each fault with the',
   '  # next `i`, and a `read` throughout. `started` is what the last `start` above returned.',
 ];
@@ -31,27 +31,31 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
       clause(kind.replaceAll('-', '_'), expression.text, kind === 'unique-name' ? undefined : name),
     ),
     ...(calls.length > 0
-      ? [...legend, ...(hasRemoval ? ['  # A `remove` comes last, for a key of its own.'] : []), ...(keys ? [`  keys ${keys}`] : [])]
+      ? [
+          ...callsHelpComment,
+          ...(hasRemoval ? ['  # A `remove` comes last, for a key of its own.'] : []),
+          ...(keys ? [`  keys ${keys}`] : []),
+        ]
       : []),
     ...calls.map(({ role, expression, only }) => `  ${role} ${expression.text}${only ? `, only: :${only}` : ''}`),
   ];
-  const { subject, title } = purposeOf(spec);
+  const { subject, title } = subjectAndTitleOf(spec);
   const body = lines.map((line) => `${line}\n`).join('');
   return {
     name: `${fileStemOf(subject) || 'cluster'}.drill.exs`,
-    text: `version ${versionOf(spec)}\n\ndrill ${elixirString(title)} do\n${body}end\n`,
+    text: `version ${minFormatVersion(spec)}\n\ndrill ${elixirString(title)} do\n${body}end\n`,
   };
 }
 
 /** Returns the lowest file format version that supports the drill, so that older Netsplit releases can read the file. */
-function versionOf({ nodeNames, calls = [], from, scenarios }: DrillSpec): number {
+function minFormatVersion({ nodeNames, calls = [], from, scenarios }: DrillSpec): number {
   if (nodeNames) return 4;
   if (calls.some(({ role }) => role === 'remove')) return 3;
   return from || calls.length > 0 || scenarios?.includes('database-cut') ? 2 : 1;
 }
 
 /** Derives the file name's subject and the title from the drill's main check and the first function that it calls. */
-function purposeOf({ invariants = [], write, observe, setup, calls = [], from }: DrillSpec): { subject: string; title: string } {
+function subjectAndTitleOf({ invariants = [], write, observe, setup, calls = [], from }: DrillSpec): { subject: string; title: string } {
   if (from) return { subject: 'deploy', title: `the deploy from ${from} breaks nothing` };
   if (calls.length > 0) return { subject: 'explored', title: 'the calls keep working, and their state survives' };
   const text = (invariants[0]?.expression ?? write ?? observe ?? setup)?.text ?? '';

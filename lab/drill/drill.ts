@@ -6,17 +6,17 @@ import { checkRef, type Lab, type LabOptions, openLab } from '../lab';
 import { configurationOf } from '../nodes/shared-stores';
 import { isInShard, type Shard } from '../shard';
 import { interrupted, OutOfTime, stopOf } from '../stop';
-import { withBothPlaces } from './both-places';
+import { withOldAndNewPlaces } from './both-places';
 import { capacityOf } from './capacity';
 import { noteTime, type Timetable, timeLeft, timetableOf } from './estimate';
-import { type Explored, type ExploreOptions, explore } from './explore';
+import { type ExploredCalls, type ExploreOptions, explore } from './explore';
 import { chainsOf, nodeNamesOf, outlineOf, sizeOf, withOverrides } from './outline';
 import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';
 import { labelNamed } from './script/nodes';
 import type { DrillSpec } from './spec';
 import { ExpressionError } from './stage';
-import { listedNodes, type Traits, traitsOf } from './traits';
+import { listedNodes, type ProjectTraits, traitsOf } from './traits';
 
 export type DrillPlanner = (lab: Lab) => Promise<readonly DrillSpec[]>;
 
@@ -58,9 +58,9 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
   try {
     const { root } = lab.project;
     const overrides = { ...options.overrides, ...(options.nodeNames?.length && { nodeNames: options.nodeNames }) };
-    const written = selected(await planner(lab), overrides).map((spec) => withOverrides(spec, overrides));
+    const written = selectDrills(await planner(lab), overrides).map((spec) => withOverrides(spec, overrides));
     const traits = traitsOf(lab, options.env, options.nodeNames ?? [], options.serial);
-    const specs = options.explore ? await withExplored(lab, written, options.explore, traits) : written;
+    const specs = options.explore ? await withExploredCalls(lab, written, options.explore, traits) : written;
     if (!specs) return { root, histories: [] };
     const drills: PlannedDrill[] = [];
     for (const planned of specs.flatMap((spec) => plan(lab, spec, options)))
@@ -73,7 +73,7 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
 }
 
 /** `--scenario steps` selects the drills that have a script. */
-function selected(specs: readonly DrillSpec[], { scenarios }: Partial<DrillSpec>): readonly DrillSpec[] {
+function selectDrills(specs: readonly DrillSpec[], { scenarios }: Partial<DrillSpec>): readonly DrillSpec[] {
   const scripted = specs.filter(({ script }) => script);
   return scenarios?.join() === 'steps' && scripted.length > 0 ? scripted : specs;
 }
@@ -90,13 +90,13 @@ function plan({ project, template }: Lab, spec: DrillSpec, { shard }: DrillOptio
   return chains.length > 0 ? [{ spec, chains, outline: { ...outline, scenarios: inShard } }] : [];
 }
 
-async function withExplored(
+async function withExploredCalls(
   lab: Lab,
   specs: readonly DrillSpec[],
   options: ExploreOptions,
-  traits: Traits,
+  traits: ProjectTraits,
 ): Promise<readonly DrillSpec[] | undefined> {
-  const found = new Map<string | undefined, Explored>();
+  const found = new Map<string | undefined, ExploredCalls>();
   for (const from of new Set(specs.filter(({ calls }) => !calls).map((spec) => spec.from))) {
     const explored = await explore(lab, from, options, traits);
     if (!explored) return undefined;
@@ -109,7 +109,7 @@ async function runDrills(
   lab: Lab,
   drills: readonly PlannedDrill[],
   options: DrillOptions,
-  traits: Traits,
+  traits: ProjectTraits,
 ): Promise<readonly DrillHistory[]> {
   const { budgetMs = Number.POSITIVE_INFINITY, onEvent } = options;
   const budget = new AbortController();
@@ -170,7 +170,7 @@ async function runDrills(
           if (!isOwn) fatal = history.stopped;
         });
       }
-      const placed = planned.previous ? withBothPlaces(history, planned.previous.placeOf) : history;
+      const placed = planned.previous ? withOldAndNewPlaces(history, planned.previous.placeOf) : history;
       const masked = runner.secrets.hideIn({ ...placed, notes: [...history.notes, ...lab.notices] });
       histories.push(masked);
       onEvent({ type: 'finished', history: masked });

@@ -1,9 +1,9 @@
 /** Estimates the remaining time of a drill run from its pace so far. All times are in milliseconds. */
-import type { Outline, ScenarioName } from '../history/drill';
+import type { DrillOutline, ScenarioName } from '../history/drill';
 import { scenarios } from './scenarios/index';
 
 /** One run of a scenario. */
-interface Slot {
+interface ScenarioTiming {
   readonly name: ScenarioName;
   /** The typical duration for a small application on an idle machine. */
   readonly usualMs: number;
@@ -14,24 +14,24 @@ interface Slot {
 /** A drill's scenario chains in start order. Up to `clusters` chains run concurrently. */
 export interface Timetable {
   readonly clusters: number;
-  readonly chains: readonly (readonly Slot[])[];
+  readonly chains: readonly (readonly ScenarioTiming[])[];
 }
 
 /** Scenarios that act on each node in turn, so their duration scales with the cluster. Their `seconds` assume three nodes. */
-const perNode: readonly ScenarioName[] = ['boot', 'rolling', 'replace', 'deploy'];
+const perNodeScenarios: readonly ScenarioName[] = ['boot', 'rolling', 'replace', 'deploy'];
 
 /** Smooths the estimate: the pace is computed as if this much time had already passed at the typical pace. */
 const priorMs = 5000;
 
 /** A scenario that ends this quickly was skipped, and is excluded from the pace. */
-const skippedMs = 100;
+const skipThresholdMs = 100;
 
 export function timetableOf(
-  { nodes, repeat }: Pick<Outline, 'nodes' | 'repeat'>,
+  { nodes, repeat }: Pick<DrillOutline, 'nodes' | 'repeat'>,
   chains: readonly (readonly ScenarioName[])[],
   clusters: number,
 ): Timetable {
-  const usualMs = (name: ScenarioName) => scenarios[name].seconds * 1000 * (perNode.includes(name) ? nodes / 3 : 1);
+  const usualMs = (name: ScenarioName) => scenarios[name].seconds * 1000 * (perNodeScenarios.includes(name) ? nodes / 3 : 1);
   const slotsOf = (chain: readonly ScenarioName[]) =>
     chain.map((name, index) => ({ name, usualMs: usualMs(name) + (index === 0 && !scenarios[name].form ? usualMs('boot') : 0) }));
   return { clusters, chains: Array.from({ length: repeat }, () => chains.map(slotsOf)).flat() };
@@ -47,16 +47,16 @@ export function noteTime({ chains }: Timetable, name: ScenarioName, what: 'began
 /** Returns the estimated time left for the running drill (index `current`) and all later ones. */
 export function timeLeft(drills: readonly Timetable[], current: number, now: number): number {
   const pace = paceOf(drills, current, now);
-  return drills.slice(current).reduce((sum, drill) => sum + leftOf(drill, pace, now), 0);
+  return drills.slice(current).reduce((sum, drill) => sum + drillTimeLeft(drill, pace, now), 0);
 }
 
 /** Returns the ratio of actual to typical duration. A running scenario is included once it is slower than the finished ones. */
 function paceOf(drills: readonly Timetable[], current: number, now: number): number {
-  const ratioOf = (slots: readonly Slot[]) =>
+  const ratioOf = (slots: readonly ScenarioTiming[]) =>
     slots.reduce((sum, slot) => sum + elapsedOf(slot, now), priorMs) / slots.reduce((sum, { usualMs }) => sum + usualMs, priorMs);
   const ended = drills
     .flatMap(({ chains }) => chains.flat())
-    .filter((slot) => slot.ended !== undefined && elapsedOf(slot, now) > skippedMs);
+    .filter((slot) => slot.ended !== undefined && elapsedOf(slot, now) > skipThresholdMs);
   const known = ratioOf(ended);
   const overdue = (drills[current]?.chains.flat() ?? []).filter(
     (slot) => slot.ended === undefined && elapsedOf(slot, now) > slot.usualMs * known,
@@ -64,14 +64,14 @@ function paceOf(drills: readonly Timetable[], current: number, now: number): num
   return ratioOf([...ended, ...overdue]);
 }
 
-function elapsedOf({ began, ended }: Slot, now: number): number {
+function elapsedOf({ began, ended }: ScenarioTiming, now: number): number {
   return began === undefined ? 0 : (ended ?? now) - began;
 }
 
 /** Returns the time left for one drill, assigning each chain to the cluster that becomes free first. */
-function leftOf({ chains, clusters }: Timetable, pace: number, now: number): number {
+function drillTimeLeft({ chains, clusters }: Timetable, pace: number, now: number): number {
   const ended = chains.flat().filter((slot) => slot.ended !== undefined);
-  const slotLeft = (slot: Slot): number => {
+  const slotLeft = (slot: ScenarioTiming): number => {
     if (slot.ended !== undefined) return 0;
     // A repetition takes as long as the earlier ones.
     const same = ended.filter(({ name }) => name === slot.name);

@@ -7,14 +7,14 @@ import type { NodeGroup } from '../group';
 import type { CallOutline, Exploration, Omission, Survey } from '../history/traffic';
 import type { Version } from '../history/versions';
 import type { Lab } from '../lab';
-import { Fence, plainBootTailMs } from '../nodes/fence';
+import { bootGracePeriodMs, Fence } from '../nodes/fence';
 import type { LabNode } from '../nodes/node';
 import { resume } from '../nodes/project';
 import { event, request } from '../nodes/protocol';
 import { prepare } from './agent';
 import { RehearsalPair } from './rehearsal-pair';
 import type { Call, DrillSpec } from './spec';
-import type { Traits } from './traits';
+import type { ProjectTraits } from './traits';
 
 export interface ExploreOptions {
   readonly seed: number;
@@ -25,7 +25,7 @@ export interface ExploreOptions {
   confirm(survey: Survey): Promise<boolean>;
 }
 
-export type Explored = Required<Pick<DrillSpec, 'calls' | 'keys' | 'explored' | 'passes'>>;
+export type ExploredCalls = Required<Pick<DrillSpec, 'calls' | 'keys' | 'explored' | 'passes'>>;
 
 interface Rehearsal {
   readonly calls: readonly (Pick<CallOutline, 'role' | 'text'> & {
@@ -40,24 +40,24 @@ interface Rehearsal {
   readonly dropped: readonly Omission[];
 }
 
-type Choice = Omit<ExploreOptions, 'confirm'> & { readonly changed: readonly string[] | undefined };
+type SurveyOptions = Omit<ExploreOptions, 'confirm'> & { readonly changed: readonly string[] | undefined };
 
-const survey = request<Choice, Survey & { readonly unknown: readonly string[] }>('Netsplit.Explore', 'survey');
+const survey = request<SurveyOptions, Survey & { readonly unknown: readonly string[] }>('Netsplit.Explore', 'survey');
 const rehearse = request<{ functions: readonly string[]; preferred: Rehearsal['calls'] }, Rehearsal>('Netsplit.Explore', 'rehearse');
 /** Sent when a trial call has broken the application. The agent then waits for a restart and `resume`. */
-const damaged = event<null>('rehearsal_damaged');
+const restartNeededEvent = event<null>('rehearsal_damaged');
 
 const poolLimit = 5;
 /** Well above the agent's own time limit for the rehearsal. */
-const rehearsalMs = 180_000;
+const rehearsalTimeoutMs = 180_000;
 
 /** Returns the calls to add to a drill, or undefined if the user declines. */
 export async function explore(
   lab: Lab,
   from: string | undefined,
   { confirm, ...choice }: ExploreOptions,
-  traits: Traits,
-): Promise<Explored | undefined> {
+  traits: ProjectTraits,
+): Promise<ExploredCalls | undefined> {
   const previous = from === undefined ? undefined : await lab.previous(from);
   const names = new Map(['a', 'b'].map((label, index) => [label, lab.nameOf(index, label)]));
   const labels = new Map([...names].map(([label, name]) => [name, label]));
@@ -81,7 +81,7 @@ export async function explore(
     const unknown = sides[0].unknown.find((pattern) => sides.every((side) => side.unknown.includes(pattern)));
     if (unknown) throw new LabError(`\`${unknown}\` is no module or public function of this project. --explore-list shows the names.`);
     // Exclude a function if either version excludes it: a message that is harmless in one may have side effects in the other.
-    const leftOut = byName(sides.flatMap((side) => side.leftOut));
+    const leftOut = uniqueByName(sides.flatMap((side) => side.leftOut));
     const isAllowed = (each: string) => !leftOut.some((omission) => omission.name === each);
     const functions = [...new Set(sides.flatMap((side) => side.functions))].filter(isAllowed).sort();
     if (!(await confirm({ functions, leftOut }))) return undefined;
@@ -100,11 +100,11 @@ export async function explore(
       seed: choice.seed,
       functions,
       leftOut,
-      dropped: byName(rehearsals.flatMap(({ dropped }) => dropped)).filter(isNeverCalled),
+      dropped: uniqueByName(rehearsals.flatMap(({ dropped }) => dropped)).filter(isNeverCalled),
       wrote: rehearsals.some(({ wrote }) => wrote),
     };
     return {
-      calls: merged(calls, old?.calls ?? calls),
+      calls: mergeVersionCalls(calls, old?.calls ?? calls),
       keys: Math.min(...rehearsals.map(({ keys }) => keys)),
       explored,
       passes: [...passes],
@@ -114,7 +114,9 @@ export async function explore(
   }
 }
 
-const byName = (omissions: readonly Omission[]): readonly Omission[] => [...new Map(omissions.map((each) => [each.name, each])).values()];
+const uniqueByName = (omissions: readonly Omission[]): readonly Omission[] => [
+  ...new Map(omissions.map((each) => [each.name, each])).values(),
+];
 
 /** Tries the functions on two nodes. A failed start only drops them: the drill's own boots decide whether it is an error. */
 async function rehearseOn(
@@ -128,19 +130,19 @@ async function rehearseOn(
   let reason = 'the application does not start on two nodes';
   try {
     await pair.start();
-    await delay(plainBootTailMs, undefined, { signal });
+    await delay(bootGracePeriodMs, undefined, { signal });
     await fence.close();
     reason = 'the rehearsal did not finish';
     return await new Promise<Rehearsal>((resolve, reject) => {
       node.on(
-        damaged,
+        restartNeededEvent,
         () =>
           void pair
             .restart()
             .then(() => node.call(resume, {}))
             .catch(reject),
       );
-      node.call(rehearse, { functions, preferred }, rehearsalMs).then(resolve, reject);
+      node.call(rehearse, { functions, preferred }, rehearsalTimeoutMs).then(resolve, reject);
     });
   } catch (error) {
     signal.throwIfAborted();
@@ -150,7 +152,7 @@ async function rehearseOn(
 }
 
 /** Merges both versions' calls. An old-only call stays after its predecessor, which may be the `start` that it depends on. */
-function merged(now: Rehearsal['calls'], old: Rehearsal['calls']): readonly Call[] {
+function mergeVersionCalls(now: Rehearsal['calls'], old: Rehearsal['calls']): readonly Call[] {
   const calls: Call[] = now.map(({ role, text }) => {
     const same = old.find((call) => call.text === text);
     return { role: role === 'read' ? (same?.role ?? role) : role, expression: { text }, ...(!same && { only: 'new' }) };

@@ -1,19 +1,19 @@
 /** Turns a cause into a reported failure: rule, message, source location and the steps that led to it. */
 
-import { counted, enumerated, shortened } from '../../core/text/words';
+import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
 import { consoleLabel, type DrillEvent, type DrillHistory, type Report, type Timeline } from '../history/drill';
 import { type Baseline, baselineOf } from '../oracles/drill/baseline';
 import { type Cause, ruleOf } from '../oracles/drill/causes';
-import type { Problem, Sighting } from '../oracles/drill/index';
-import { cascadeMs, gaveUpText, isUnusual } from '../oracles/drill/lifecycle';
+import type { DetectedProblem, Problem } from '../oracles/drill/index';
+import { cascadeMs, gaveUpText, isAbsentFromControl } from '../oracles/drill/lifecycle';
 import { nodesText } from '../oracles/drill/text';
-import { madeUpCallsOf } from './made-up-calls';
+import { generatedCallDetails } from './made-up-calls';
 import type { DrillFailure, DrillStep } from './result';
 import { rowsOf } from './script/timeline';
 
-const mostDetails = 12;
-const mostReports = 8;
-const longestMessage = 160;
+const maxDetails = 12;
+const maxReports = 8;
+const maxMessageLength = 160;
 
 export function describeFailure(history: DrillHistory, timeline: Timeline, cause: Cause): Omit<DrillFailure, 'runs' | 'cluster'> {
   const [first] = cause.sightings;
@@ -25,7 +25,7 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
   const place = first.problem.place ?? below?.problem.place ?? history.landmarks.application;
   // Two before/after examples are enough for a state reset.
   const detailed = kind === 'state-reset' ? all.slice(0, 2) : all;
-  const details = withCrashesOnce([...new Set(detailed.flatMap(({ problem }) => problem.details))]);
+  const details = mergeCrashLines([...new Set(detailed.flatMap(({ problem }) => problem.details))]);
   const sameKind = problems.filter((problem) => problem.kind === kind);
   const nodes = [...new Set(sameKind.flatMap(({ nodes }) => nodes))].sort();
   const subjects = new Set(sameKind.map(({ subject }) => subject)).size;
@@ -34,22 +34,22 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
     rule: kind === 'unknown' ? '' : ruleOf[kind],
     severity: kind === 'crash' || problems.every(({ doubtful }) => doubtful) ? 'warning' : 'error',
     headline: headlineOf({ ...first.problem, nodes }, subjects, written.length, history.drill.expressions.observe?.text),
-    message: messageOf({ ...first.problem, nodes }, subjects, occasionOf(first)),
+    message: messageOf({ ...first.problem, nodes }, subjects, faultPhraseOf(first)),
     place,
     scenario: first.scenario,
     at: first.at,
     nodes,
-    steps: stepsOf(timeline, cause, baselineOf(history), details.slice(0, mostDetails - 1)),
+    steps: stepsOf(timeline, cause, baselineOf(history), details.slice(0, maxDetails - 1)),
     details: [
-      ...(details.length > mostDetails ? [...details.slice(0, mostDetails - 1), `and ${details.length - mostDetails + 1} more`] : details),
-      ...madeUpCallsOf(history, timeline, cause),
-      ...waitOf(timeline, first),
+      ...(details.length > maxDetails ? [...details.slice(0, maxDetails - 1), `and ${details.length - maxDetails + 1} more`] : details),
+      ...generatedCallDetails(history, timeline, cause),
+      ...settleHintOf(timeline, first),
     ],
   };
 }
 
 /** Merges duplicate crash lines, which occur when several nodes have the crash or it is both a cause and a consequence. */
-function withCrashesOnce(details: readonly string[]): readonly string[] {
+function mergeCrashLines(details: readonly string[]): readonly string[] {
   const lines = new Map<string, { readonly nodes: Set<string>; text(nodes: string): string }>();
   for (const line of details) {
     const [, what, first = '', node, reason = ''] = /^(\S+ (?:crashed|exited))( first)? on node (\w+): (.*)$/s.exec(line) ?? [];
@@ -61,14 +61,14 @@ function withCrashesOnce(details: readonly string[]): readonly string[] {
 }
 
 /** Returns a hint about `--settle` for a problem that outlasted the recovery wait, since it might have resolved later. */
-function waitOf({ events }: Timeline, { lasting, at }: Sighting): readonly string[] {
+function settleHintOf({ events }: Timeline, { lasting, at }: DetectedProblem): readonly string[] {
   const wait = events.filter((event) => event.type === 'judged').find((event) => event.at === at);
   if (!lasting || !wait) return [];
   return [`The drill waited ${Math.round((at - wait.since) / 100) / 10} s for recovery. Use --settle to wait longer.`];
 }
 
 /** Describes the fault as a time clause, e.g. "after node b is killed". */
-function occasionOf({ fault, scenario, problem }: Sighting): string {
+function faultPhraseOf({ fault, scenario, problem }: DetectedProblem): string {
   if (problem.unaware) return `until ${nodesText(problem.unaware)} notices a partition`;
   if (!fault && scenario === 'steps') return 'before any fault';
   if (!fault) return scenario === 'boot-together' ? 'when the nodes boot together' : 'when the cluster forms';
@@ -96,27 +96,27 @@ function occasionOf({ fault, scenario, problem }: Sighting): string {
 function messageOf(problem: Problem, subjects: number, occasion: string): string {
   let message = '';
   for (let room = 90; room >= 10; room -= 4) {
-    const module = problem.module === undefined ? undefined : shortened(problem.module, room);
-    message = sentenceOf({ ...problem, module, subject: shortened(problem.subject, room) }, subjects, occasion);
-    if (message.length <= longestMessage) break;
+    const module = problem.module === undefined ? undefined : truncateLine(problem.module, room);
+    message = sentenceOf({ ...problem, module, subject: truncateLine(problem.subject, room) }, subjects, occasion);
+    if (message.length <= maxMessageLength) break;
   }
-  return shortened(message.replace(/^the /, 'The '), longestMessage);
+  return truncateLine(message.replace(/^the /, 'The '), maxMessageLength);
 }
 
 /** Lists no labels for several nodes, because each may be missing different writes. */
-const lacking = (nodes: readonly string[]): string => (nodes.length > 1 ? 'at least one node' : nodesText(nodes));
+const nodesMissingWritesText = (nodes: readonly string[]): string => (nodes.length > 1 ? 'at least one node' : nodesText(nodes));
 
 /** Returns the message up to its time clause, or a shorter conventional wording such as "Two leaders". */
 function headlineOf(problem: Problem, subjects: number, written: number, observe = 'the state'): string {
   const { kind, nodes, count = 0 } = problem;
-  const subject = shortened(problem.subject, 60);
+  const subject = truncateLine(problem.subject, 60);
   if ((kind === 'overlap' || kind === 'true-twice') && nodes.length > 1) {
     const what = /leader/i.test(subject) ? 'leaders' : `nodes claim ${subject}`;
-    return `${nodes.length === 2 ? 'Two' : nodes.length} ${what}: ${enumerated(nodes)}`;
+    return `${nodes.length === 2 ? 'Two' : nodes.length} ${what}: ${joinWithAnd(nodes)}`;
   }
   if (kind === 'write-missing' || kind === 'write-lost') {
-    const where = kind === 'write-lost' ? 'every running node' : lacking(nodes);
-    return `${count} of ${counted(written, 'write')} ${count === 1 ? 'is' : 'are'} missing from ${shortened(observe, 60)} on ${where}`;
+    const where = kind === 'write-lost' ? 'every running node' : nodesMissingWritesText(nodes);
+    return `${count} of ${countWithNoun(written, 'write')} ${count === 1 ? 'is' : 'are'} missing from ${truncateLine(observe, 60)} on ${where}`;
   }
   if (kind === 'assertion-fails') return `Line ${problem.place?.line}: ${subject.replaceAll('`', '')}`;
   if (kind === 'stop-hangs') return `Graceful shutdown hangs on ${nodesText(nodes)}`;
@@ -131,7 +131,7 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
   const isInvariant = subject.startsWith('"') && module === undefined;
   const name = many ? `${subjects} names${module ? ` of ${module}` : ''}` : subject;
   const has = many ? 'have' : 'has';
-  const writes = `${counted(count, 'acknowledged write')} of ${subject} ${count === 1 ? 'is' : 'are'}`;
+  const writes = `${countWithNoun(count, 'acknowledged write')} of ${subject} ${count === 1 ? 'is' : 'are'}`;
   const application = subject ? `Application ${subject}` : 'The application';
   switch (kind) {
     case 'boot-fails':
@@ -182,9 +182,9 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
       if (dead.length > 0) return `${writes} missing ${occasion}: no running node has ${count === 1 ? 'it' : 'them'}.`;
       return `${writes} lost ${occasion}: no node has ${count === 1 ? 'it' : 'them'}.`;
     case 'write-missing':
-      return `${writes} missing on ${lacking(nodes)} ${occasion}: the replicas do not converge.`;
+      return `${writes} missing on ${nodesMissingWritesText(nodes)} ${occasion}: the replicas do not converge.`;
     case 'write-duplicated':
-      return `${counted(count, 'write')} of ${subject} ${count === 1 ? 'is' : 'are'} applied more than once ${occasion}.`;
+      return `${countWithNoun(count, 'write')} of ${subject} ${count === 1 ? 'is' : 'are'} applied more than once ${occasion}.`;
     case 'state-lost':
       return `State is lost ${occasion}: on ${on}, ${subject} no longer returns what the setup created.`;
     case 'state-unreadable':
@@ -227,7 +227,7 @@ function stepsOf(
     if (report.kind === 'mnesia-inconsistent') return first.problem.kind === 'mnesia-split';
     const precedesExit = isExit && first.problem.nodes.includes(node) && first.at - at <= cascadeMs;
     if (report.kind !== 'crash' && report.kind !== 'child-exit') return isExit ? precedesExit : first.lasting;
-    return (precedesExit && isUnusual(report, baseline)) || related.some(({ module }) => module === report.module);
+    return (precedesExit && isAbsentFromControl(report, baseline)) || related.some(({ module }) => module === report.module);
   };
   const reports = new Map<string, DrillStep>();
   for (const event of past) {
@@ -239,12 +239,12 @@ function stepsOf(
   }
   // For an exit, also keep the earliest reports, since the first crash is the root cause.
   const all = [...reports.values()];
-  const earliest = isExit ? all.filter(({ node }) => node === first.problem.nodes[0]).slice(0, mostReports / 2) : [];
-  return [...rowsOf(past), ...new Set([...earliest, ...all.slice(-mostReports)])].sort((one, other) => one.at - other.at);
+  const earliest = isExit ? all.filter(({ node }) => node === first.problem.nodes[0]).slice(0, maxReports / 2) : [];
+  return [...rowsOf(past), ...new Set([...earliest, ...all.slice(-maxReports)])].sort((one, other) => one.at - other.at);
 }
 
 function reportText(report: Report, details: readonly string[]): string {
-  const brief = (reason: string) => shortened(reason, details.some((line) => line.includes(reason.slice(0, 200))) ? 80 : 200);
+  const brief = (reason: string) => truncateLine(reason, details.some((line) => line.includes(reason.slice(0, 200))) ? 80 : 200);
   switch (report.kind) {
     case 'crash':
       return `${report.module} crashes: ${brief(report.reason)}`;
@@ -257,6 +257,6 @@ function reportText(report: Report, details: readonly string[]): string {
     case 'mnesia-inconsistent':
       return 'Mnesia reports inconsistent_database';
     case 'holder-down':
-      return `a registered process exits with ${shortened(report.reason, 120)}`;
+      return `a registered process exits with ${truncateLine(report.reason, 120)}`;
   }
 }

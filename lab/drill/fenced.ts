@@ -1,6 +1,6 @@
 /** Adjusts a scenario's result after the fence has blocked an outside access. */
 import type { DrillEvent } from '../history/drill';
-import { metText } from '../history/fence';
+import { blockedAccessText } from '../history/fence';
 
 interface Outcome {
   readonly doubt: string | undefined;
@@ -12,10 +12,10 @@ interface Outcome {
  * Replaces failures with a doubt once the fence has blocked anything in this cluster. A blocked access can crash a process or lose state,
  * immediately or in a later scenario.
  */
-export function behindFence<Run extends Outcome>(events: readonly DrillEvent[], from: number, to: number, run: Run): Run {
+export function discountFenceFailures<Run extends Outcome>(events: readonly DrillEvent[], from: number, to: number, run: Run): Run {
   const met = events.flatMap((event) => (event.type === 'fence' && event.at <= to ? [event] : []));
   const own = met.filter(({ at }) => at >= from);
-  const text = (these: typeof met) => `T${metText(these.map(({ target }) => target)).slice(1)}.`;
+  const text = (these: typeof met) => `T${blockedAccessText(these.map(({ target }) => target)).slice(1)}.`;
   const advice = met.some(({ blocksCalls }) => blocksCalls)
     ? 'Stub that in this Mix environment, or run without --offline.'
     : 'Stub that in this Mix environment, or leave out the function with --explore-without.';

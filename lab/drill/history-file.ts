@@ -3,26 +3,40 @@ import { LabError } from '../error';
 import type {
   DrillEvent,
   DrillHistory,
+  DrillOutline,
   HistoryFile,
   Invariant,
   Look,
   Observation,
-  Outline,
   Process,
   Report,
   Timeline,
 } from '../history/drill';
 import type { Place } from '../history/place';
 import { Secrets } from './secrets';
-import { array, boolean, type Check, either, Mismatch, number, object, oneOf, optional, record, string, tagged, where } from './shape';
+import {
+  array,
+  boolean,
+  type Check,
+  Mismatch,
+  number,
+  object,
+  oneOf,
+  optional,
+  record,
+  refine,
+  string,
+  taggedUnion,
+  unionByField,
+} from './shape';
 
 const version = 4;
 
-const count = where(number, Number.isSafeInteger, 'an integer');
-const positive = where(count, (value) => value > 0, 'a positive integer');
-const time = where(number, (value) => value >= 0 && value < 1e10, 'a time in milliseconds');
+const count = refine(number, Number.isSafeInteger, 'an integer');
+const positiveInteger = refine(count, (value) => value > 0, 'a positive integer');
+const time = refine(number, (value) => value >= 0 && value < 1e10, 'a time in milliseconds');
 const place: Check<Place> = object({ path: string, line: count, old: optional(object({ path: string, line: count })) });
-const somewhere = optional(place);
+const optionalPlace = optional(place);
 const strings = array(string);
 const scenario = oneOf(
   'boot',
@@ -40,10 +54,10 @@ const scenario = oneOf(
   'deploy',
   'steps',
 );
-const side = optional(oneOf('old', 'new'));
+const optionalVersion = optional(oneOf('old', 'new'));
 
 const elements = optional(object({ count, some: strings }));
-const observation: Check<Observation> = either<Observation>({
+const observation: Check<Observation> = unionByField<Observation>({
   digest: object({
     text: string,
     digest: string,
@@ -58,12 +72,12 @@ const observation: Check<Observation> = either<Observation>({
 
 const process: Check<Process> = object({
   module: string,
-  place: somewhere,
+  place: optionalPlace,
   temporary: optional(boolean),
   own: optional(boolean),
   failsOver: optional(boolean),
   state: optional(array(object({ field: string, text: string, digest: string }))),
-  waits: optional(object({ id: string, on: optional(string), place: somewhere })),
+  waits: optional(object({ id: string, on: optional(string), place: optionalPlace })),
 });
 
 const look: Check<Look> = object({
@@ -78,29 +92,29 @@ const look: Check<Look> = object({
   unmet: optional(array(object({ name: string, answer: string }))),
 });
 
-const report = tagged<Report, 'kind'>('kind', {
-  crash: object({ module: string, reason: string, place: somewhere, inJob: optional(boolean), message: optional(string) }),
-  'child-exit': object({ module: string, reason: string, place: somewhere }),
-  'supervisor-gave-up': object({ supervisor: string, child: optional(string), module: string, place: somewhere }),
-  'application-exit': object({ application: string, reason: string, place: somewhere }),
+const report = taggedUnion<Report, 'kind'>('kind', {
+  crash: object({ module: string, reason: string, place: optionalPlace, inJob: optional(boolean), message: optional(string) }),
+  'child-exit': object({ module: string, reason: string, place: optionalPlace }),
+  'supervisor-gave-up': object({ supervisor: string, child: optional(string), module: string, place: optionalPlace }),
+  'application-exit': object({ application: string, reason: string, place: optionalPlace }),
   'mnesia-inconsistent': object({}),
   'holder-down': object({ pid: string, reason: string }),
 });
 
 const nodeState = oneOf('booting', 'up', 'frozen', 'stopping', 'stopped', 'killed', 'exited', 'boot-failed', 'boot-hung', 'stop-hung');
 
-const event = tagged<DrillEvent, 'type'>('type', {
+const event = taggedUnion<DrillEvent, 'type'>('type', {
   scenario: object({ at: time, scenario }),
   'scenario-end': object({ at: time, scenario, aborted: optional(string) }),
   step: object({ at: time, text: string }),
-  node: object({ at: time, node: string, state: nodeState, reason: optional(string), place: somewhere, version: side }),
+  node: object({ at: time, node: string, state: nodeState, reason: optional(string), place: optionalPlace, version: optionalVersion }),
   database: object({ at: time, node: string, state: oneOf('silent', 'closed', 'open') }),
   migrated: object({ at: time, error: optional(string) }),
   calls: object({
     at: time,
     since: time,
     node: string,
-    outcomes: array(object({ call: count, key: count, error: optional(string), place: somewhere, isTrue: optional(boolean) })),
+    outcomes: array(object({ call: count, key: count, error: optional(string), place: optionalPlace, isTrue: optional(boolean) })),
   }),
   disagreement: object({ at: time, call: count }),
   spread: object({ at: time, change: count, call: count, from: string, seen: strings, unseen: strings }),
@@ -124,7 +138,7 @@ const event = tagged<DrillEvent, 'type'>('type', {
     value: number,
     outcome: oneOf('acknowledged', 'indeterminate'),
     answer: optional(string),
-    place: somewhere,
+    place: optionalPlace,
   }),
   'script-call': object({
     at: time,
@@ -134,7 +148,7 @@ const event = tagged<DrillEvent, 'type'>('type', {
     place,
     outcome: oneOf('returned', 'raised', 'unanswered'),
     answer: string,
-    origin: somewhere,
+    origin: optionalPlace,
   }),
   'script-end': object({
     at: time,
@@ -149,31 +163,37 @@ const event = tagged<DrillEvent, 'type'>('type', {
 
 const timeline: Check<Timeline> = object({
   repetition: count,
-  events: where(array(event), (events) => events.every(({ at }, index) => at >= (events[index - 1]?.at ?? 0)), 'in the order of time'),
+  events: refine(array(event), (events) => events.every(({ at }, index) => at >= (events[index - 1]?.at ?? 0)), 'in the order of time'),
 });
 
 const invariant: Check<Invariant> = object({
   kind: oneOf('at-most-one', 'always', 'eventually', 'unique-name'),
   name: string,
-  place: somewhere,
-  target: somewhere,
+  place: optionalPlace,
+  target: optionalPlace,
   own: optional(boolean),
 });
-const expression = optional(object({ text: string, target: somewhere, own: optional(boolean) }));
+const expression = optional(object({ text: string, target: optionalPlace, own: optional(boolean) }));
 
-const outline: Check<Outline> = object({
+const outline: Check<DrillOutline> = object({
   id: string,
   name: string,
-  place: somewhere,
-  nodes: where(positive, (nodes) => nodes <= 1000, 'a number of nodes'),
-  split: array(positive),
+  place: optionalPlace,
+  nodes: refine(positiveInteger, (nodes) => nodes <= 1000, 'a number of nodes'),
+  split: array(positiveInteger),
   scenarios: array(scenario),
-  repeat: positive,
+  repeat: positiveInteger,
   invariants: array(invariant),
   expressions: object({ setup: expression, observe: expression, write: expression }),
   calls: optional(
     array(
-      object({ role: oneOf('start', 'change', 'read', 'remove'), text: string, only: side, target: somewhere, own: optional(boolean) }),
+      object({
+        role: oneOf('start', 'change', 'read', 'remove'),
+        text: string,
+        only: optionalVersion,
+        target: optionalPlace,
+        own: optional(boolean),
+      }),
     ),
   ),
   from: optional(string),
@@ -188,16 +208,16 @@ const history: Check<DrillHistory> = object({
   settle: object({ ms: time, because: string }),
   landmarks: object({
     application: place,
-    pg: somewhere,
-    horde: somewhere,
-    tracker: somewhere,
-    mnesia: somewhere,
-    ra: somewhere,
-    global: somewhere,
-    syn: somewhere,
-    swarm: somewhere,
-    oban: somewhere,
-    role: somewhere,
+    pg: optionalPlace,
+    horde: optionalPlace,
+    tracker: optionalPlace,
+    mnesia: optionalPlace,
+    ra: optionalPlace,
+    global: optionalPlace,
+    syn: optionalPlace,
+    swarm: optionalPlace,
+    oban: optionalPlace,
+    role: optionalPlace,
   }),
   control: timeline,
   reference: optional(timeline),

@@ -4,15 +4,15 @@ import type { DrillHistory, ScenarioName, Timeline } from '../history/drill';
 import { baselineOf } from '../oracles/drill/baseline';
 import { causesOf } from '../oracles/drill/causes';
 import { type Examination, examine } from '../oracles/drill/index';
-import { mixtureOf } from '../oracles/drill/mixture';
+import { judgeMixedVersions } from '../oracles/drill/mixed-versions';
 import { describeClashes } from './clash';
 import { adviceOn, type Coverage, coverageOf } from './coverage';
 import { describeFailure } from './failure';
-import { behindFence } from './fenced';
+import { discountFenceFailures } from './fenced';
 import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from './result';
 
 /** One scenario on one cluster. */
-interface Run {
+interface ScenarioRun {
   readonly scenario: ScenarioName;
   readonly durationMs: number;
   /** Why the run is inconclusive or did not finish. Undefined if it is conclusive. */
@@ -47,7 +47,7 @@ export function judge(history: DrillHistory): DrillResult {
   };
 }
 
-function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { sightings, notes }: Examination): readonly Run[] {
+function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { sightings, notes }: Examination): readonly ScenarioRun[] {
   const { events } = timeline;
   const begun = events.flatMap((event) => (event.type === 'scenario' ? [event.scenario] : []));
   return [...new Set([...begun, ...sightings.map(({ scenario }) => scenario)])].map((scenario) => {
@@ -55,11 +55,11 @@ function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { si
     const end = events.filter((event) => event.type === 'scenario-end').find((event) => event.scenario === scenario);
     const own = sightings.filter((sighting) => sighting.scenario === scenario);
     const unknown = own.find(({ problem }) => problem.kind === 'unknown')?.problem.details[0];
-    const mixture = scenario === 'deploy' ? mixtureOf(history, timeline) : undefined;
+    const mixture = scenario === 'deploy' ? judgeMixedVersions(history, timeline) : undefined;
     const failures = mixture
       ? describeClashes(history, timeline, mixture.clashes)
       : causesOf(own).map((cause) => describeFailure(history, timeline, cause));
-    return behindFence(events, start?.at ?? 0, end?.at ?? Infinity, {
+    return discountFenceFailures(events, start?.at ?? 0, end?.at ?? Infinity, {
       scenario,
       durationMs: ((end ?? events.at(-1))?.at ?? 0) - (start?.at ?? 0),
       doubt: end ? (mixture?.doubt ?? end.aborted ?? unknown) : (history.stopped?.message ?? 'It did not run to its end.'),
@@ -69,16 +69,16 @@ function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { si
   });
 }
 
-const conclusive = (runs: readonly Run[]) => runs.filter(({ doubt, failures }) => doubt === undefined || failures.length > 0);
+const conclusiveRuns = (runs: readonly ScenarioRun[]) => runs.filter(({ doubt, failures }) => doubt === undefined || failures.length > 0);
 
 /** Deduplicates failures by rule and location, keeping the first occurrence and counting the runs that had it. */
-function failuresOf(runs: readonly Run[]): readonly DrillFailure[] {
+function failuresOf(runs: readonly ScenarioRun[]): readonly DrillFailure[] {
   const keyOf = ({ rule, place }: Omit<DrillFailure, 'runs'>) => `${rule} ${place.path}:${place.line}`;
   const found = new Map<string, DrillFailure>();
   for (const failure of runs.flatMap(({ failures }) => failures)) {
     const key = keyOf(failure);
     const failed = runs.filter(({ failures }) => failures.some((other) => keyOf(other) === key)).length;
-    if (!found.has(key)) found.set(key, { ...failure, runs: { failed, of: conclusive(runs).length } });
+    if (!found.has(key)) found.set(key, { ...failure, runs: { failed, of: conclusiveRuns(runs).length } });
   }
   return [...found.values()];
 }
@@ -86,14 +86,14 @@ function failuresOf(runs: readonly Run[]): readonly DrillFailure[] {
 function outcomeOf(
   history: DrillHistory,
   scenario: ScenarioName,
-  runs: readonly Run[],
+  runs: readonly ScenarioRun[],
   covered: Coverage,
   othersFailed: boolean,
 ): ScenarioOutcome {
   const failed = runs.filter(({ failures }) => failures.length > 0).length;
   const outcome = {
     scenario,
-    runs: { failed, of: conclusive(runs).length },
+    runs: { failed, of: conclusiveRuns(runs).length },
     notes: [...new Set(runs.flatMap(({ notes }) => notes))],
     durationMs: runs.reduce((sum, { durationMs }) => sum + durationMs, 0),
   };

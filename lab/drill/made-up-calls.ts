@@ -4,13 +4,17 @@ import type { Cause } from '../oracles/drill/causes';
 import { cascadeMs } from '../oracles/drill/lifecycle';
 import { subjectOf } from '../oracles/drill/names';
 import { stateOf } from '../oracles/drill/state';
-import { calledIn, listOf } from '../oracles/drill/text';
+import { calledFunctionName, listOf } from '../oracles/drill/text';
 
 /** A crash or state change seen up to this long after a call returned is attributed to that call. */
 const lagMs = 1000;
 
 /** Returns a detail line that names the generated calls behind the failure, or no line if there are none. */
-export function madeUpCallsOf({ explored, drill: { calls = [] } }: DrillHistory, timeline: Timeline, cause: Cause): readonly string[] {
+export function generatedCallDetails(
+  { explored, drill: { calls = [] } }: DrillHistory,
+  timeline: Timeline,
+  cause: Cause,
+): readonly string[] {
   if (!explored) return [];
   const [{ problem, at, lasting }] = cause.sightings;
   const { events } = timeline;
@@ -28,9 +32,9 @@ export function madeUpCallsOf({ explored, drill: { calls = [] } }: DrillHistory,
     .flatMap((event) => (event.type === 'calls' ? event.outcomes.map((outcome) => ({ ...event, ...outcome })) : []))
     .filter(({ call, error }) => calls[call]?.role !== 'read' || (error !== undefined && !record));
   const before = times.flatMap((time) => made.filter((each) => each.since <= time && time - each.at <= lagMs).at(-1)?.call ?? []);
-  const failing = problem.kind === 'no-longer-works' ? calls.filter(({ text }) => calledIn(text) === problem.subject) : [];
+  const failing = problem.kind === 'no-longer-works' ? calls.filter(({ text }) => calledFunctionName(text) === problem.subject) : [];
   const texts = [...new Set([...failing, ...before.flatMap((call) => calls[call] ?? [])].map(({ text }) => text))];
   if (texts.length === 0) return [];
-  const remedy = `If your application makes no such call, leave it out with --explore-without ${texts.map(calledIn).join(',')}`;
-  return [`It followed ${listOf(texts, 3)}, which --explore made up. ${remedy}`];
+  const advice = `If your application makes no such call, leave it out with --explore-without ${texts.map(calledFunctionName).join(',')}`;
+  return [`It followed ${listOf(texts, 3)}, which --explore made up. ${advice}`];
 }

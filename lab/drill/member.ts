@@ -4,7 +4,7 @@ import type { Version } from '../history/versions';
 import type { LabNode } from '../nodes/node';
 import { AgentError } from '../nodes/vm';
 
-export type Cause = Pick<Extract<DrillEvent, { type: 'node' }>, 'reason' | 'place'>;
+export type ExitCause = Pick<Extract<DrillEvent, { type: 'node' }>, 'reason' | 'place'>;
 
 /** A node and its state, which is `loaded` while the VM runs but the application has not been started. */
 export interface Member {
@@ -18,7 +18,7 @@ export interface Member {
   booted?: Promise<void>;
   /** The error to report if the application boots on no node. */
   bootError?: Error;
-  exit?: Cause;
+  exit?: ExitCause;
 }
 
 /** The timeout of requests to a node that may be busy booting. */
@@ -27,11 +27,11 @@ export const bootingTimeoutMs = 20_000;
 export const isAlive = ({ state }: Member): boolean => ['loaded', 'booting', 'up', 'frozen', 'stopping'].includes(state);
 
 /** Returns all members except the console, sorted by label. */
-export function withApplication(members: ReadonlyMap<Label, Member>): readonly Member[] {
+export function applicationMembers(members: ReadonlyMap<Label, Member>): readonly Member[] {
   return [...members.values()].filter(({ node }) => node.label !== consoleLabel).sort((a, b) => a.node.label.localeCompare(b.node.label));
 }
 
 /** Awaits `call`, rethrowing only agent errors from a live node. A node may exit at any time, and the timeline already records that. */
-export async function unlessEnded(member: Member, call: Promise<unknown>): Promise<void> {
+export async function ignoreNodeExit(member: Member, call: Promise<unknown>): Promise<void> {
   await call.catch((error) => (error instanceof AgentError && isAlive(member) ? Promise.reject(error) : undefined));
 }

@@ -1,7 +1,7 @@
 /** Gives a drill its defaults, checks it, and divides its scenarios into chains. */
 import path from 'node:path';
 import { LabError } from '../error';
-import type { Label, Outline, ScenarioName } from '../history/drill';
+import type { DrillOutline, Label, ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
 import { labelOf, maxNodes, nodeNameOf } from '../lab';
 import { defaultChains, defaultScenarios } from './scenarios/index';
@@ -33,7 +33,7 @@ function withDeploy(spec: DrillSpec): DrillSpec {
  * Returns the node count and the split, or throws if they are invalid. `named` counts the nodes named by `--node-name` or the
  * configuration.
  */
-export function sizeOf(spec: DrillSpec, named: number): Pick<Outline, 'nodes' | 'split'> {
+export function sizeOf(spec: DrillSpec, named: number): Pick<DrillOutline, 'nodes' | 'split'> {
   const where = spec.place ? `${spec.place.path}:${spec.place.line}: ` : '';
   const nodes = spec.nodes ?? (spec.split ? sum(spec.split) : named > 1 ? named : 3);
   const minority = Math.max(1, Math.floor((nodes - 1) / 2));
@@ -50,7 +50,7 @@ export function sizeOf(spec: DrillSpec, named: number): Pick<Outline, 'nodes' | 
 }
 
 /** Validates the spec and applies its defaults. `application` is the name for an unnamed drill. */
-export function outlineOf(spec: DrillSpec, root: string, application: string, named: number): Outline {
+export function outlineOf(spec: DrillSpec, root: string, application: string, named: number): DrillOutline {
   const relative = ({ path: file, line }: Place): Place => ({ path: path.relative(root, path.resolve(root, file)), line });
   const place = spec.place && relative(spec.place);
   const where = place ? `${place.path}:${place.line}: ` : '';

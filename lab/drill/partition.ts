@@ -1,7 +1,7 @@
 /** Simulates a realistic partition: the links go silent, then each side detects it at a different time, as with `net_ticktime`. */
-import { enumerated } from '../../core/text/words';
+import { joinWithAnd } from '../../core/text/words';
 import type { Holder, Label } from '../history/drill';
-import { isAbout, isExclusive, isUnanswered, overlapMs } from '../oracles/drill/invariants';
+import { invariantCovers, isExclusive, isUnanswered, overlapMs } from '../oracles/drill/invariants';
 import { longestWindowMs } from '../oracles/drill/partitions';
 import { allAnswered, liveHolders, nameKey, stateOf } from '../oracles/drill/state';
 import type { Stage } from './stage';
@@ -18,27 +18,27 @@ export interface Cut {
 const reactionMs = 3000;
 
 /** Cuts the links between `sides`, without any node noticing. */
-export async function silence(stage: Stage, sides: Cut['sides']): Promise<Cut> {
+export async function silenceLinks(stage: Stage, sides: Cut['sides']): Promise<Cut> {
   const { cluster } = stage;
   // Ignore Oban's leader: it is elected through the database, so a cut between nodes does not affect it.
   const heldBy = (label: Label) => stage.heldBy(label).filter(({ registry }) => registry !== 'oban');
   const bySize = [...sides].sort((a, b) => a.length - b.length);
-  const [holder] = stage.byWeight(bySize.flat()).filter((label) => heldBy(label).length > 0);
+  const [holder] = stage.byImportance(bySize.flat()).filter((label) => heldBy(label).length > 0);
   const last = bySize.find((side) => holder === undefined || side.includes(holder)) ?? [];
   const held = last.flatMap(heldBy);
   await cluster.readTickTime();
   const [first = [], ...others] = sides;
-  const apart = others.map(enumerated).join(', and from ');
-  stage.step(`${enumerated(first)} ${first.length > 1 ? 'are' : 'is'} cut off from ${apart}: the links go silent`);
+  const apart = others.map(joinWithAnd).join(', and from ');
+  stage.step(`${joinWithAnd(first)} ${first.length > 1 ? 'are' : 'is'} cut off from ${apart}: the links go silent`);
   cluster.setLinks('silent', sides);
   return { sides, last, held };
 }
 
 /** Makes the nodes detect the cut, delaying the `last` side so that the others can take over first. Returns whether all nodes noticed. */
-export async function notice(stage: Stage, { sides, last, held }: Cut): Promise<boolean> {
+export async function letNodesNoticeCut(stage: Stage, { sides, last, held }: Cut): Promise<boolean> {
   const { cluster } = stage;
   const others = sides.flatMap((side) => (side === last ? [] : side));
-  const noticing = (labels: readonly Label[]) => `${enumerated(labels)} ${labels.length > 1 ? 'notice' : 'notices'} the cut`;
+  const noticing = (labels: readonly Label[]) => `${joinWithAnd(labels)} ${labels.length > 1 ? 'notice' : 'notices'} the cut`;
   stage.step(noticing(others));
   cluster.setLinks('closed', sides, last);
   stage.watch.isPatient = stage.history.drill.invariants.some(({ kind }) => kind !== 'eventually');
@@ -56,7 +56,7 @@ export async function notice(stage: Stage, { sides, last, held }: Cut): Promise<
     await stage.until(() => haveNoticed(stage, sides, others), stage.takeoverMs);
     await stage.untilTakenOver(held, others, others.length >= last.length ? stage.takeoverMs : reactionMs);
     if (!stage.history.drill.invariants.some(isExclusive)) await stage.hold(1000);
-    await untilSteady(stage);
+    await untilHoldersStable(stage);
   } finally {
     clearTimeout(timer);
   }
@@ -90,14 +90,14 @@ export async function challengeLeader(stage: Stage, side: readonly Label[]): Pro
     .filter(({ registry, pid }) => registry === 'role' && !side.includes(pid));
   if (unchallenged.length === 0 || side.length < 2) return;
   const otherSides = state.links.sides.filter((each) => each !== side);
-  stage.step(`${enumerated(side)} have no leader, and are cut off from each other too`);
+  stage.step(`${joinWithAnd(side)} have no leader, and are cut off from each other too`);
   stage.cluster.setLinks('closed', [...otherSides, ...side.map((label) => [label])]);
   const isChallenged = (role: Holder) => (liveHolders(stateOf(stage.timeline)).get(nameKey(role))?.length ?? 0) > 1;
-  if (await stage.until(() => unchallenged.some(isChallenged), reactionMs)) await untilSteady(stage);
+  if (await stage.until(() => unchallenged.some(isChallenged), reactionMs)) await untilHoldersStable(stage);
 }
 
 /** Waits until the holders of roles and unique names have been stable for long enough to confirm that two hold one at the same time. */
-export async function untilSteady(stage: Stage): Promise<void> {
+export async function untilHoldersStable(stage: Stage): Promise<void> {
   const invariants = stage.history.drill.invariants.filter(isExclusive);
   if (invariants.length === 0) return;
   let steady: { readonly holders: string; readonly since: number } | undefined;
@@ -118,7 +118,7 @@ export async function untilSteady(stage: Stage): Promise<void> {
 /** The holders at the last look, for each role or name that an invariant limits to one. */
 function exclusiveHolders({ history, timeline }: Stage): readonly (readonly Holder[])[] {
   const all = [...liveHolders(stateOf(timeline)).values()];
-  return all.filter(([holder]) => holder && history.drill.invariants.some((invariant) => isAbout(invariant, holder)));
+  return all.filter(([holder]) => holder && history.drill.invariants.some((invariant) => invariantCovers(invariant, holder)));
 }
 
 function haveNoticed({ cluster, watch }: Stage, sides: Cut['sides'], labels: readonly Label[]): boolean {

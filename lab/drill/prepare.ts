@@ -3,13 +3,13 @@ import type { DrillHistory, Label } from '../history/drill';
 import type { Version } from '../history/versions';
 import type { LabNode } from '../nodes/node';
 import { AgentError } from '../nodes/vm';
-import { clauses, prepare, prepareClock } from './agent';
+import { listHandlerClauses, prepare, prepareClock } from './agent';
 import type { DrillSpec } from './spec';
 import { ExpressionError } from './stage';
 
-export type GrowingHistory = { -readonly [Key in keyof DrillHistory]: DrillHistory[Key] };
+export type MutableHistory = { -readonly [Key in keyof DrillHistory]: DrillHistory[Key] };
 
-interface Role {
+interface PrepareOptions {
   readonly names: ReadonlyMap<Label, string>;
   readonly withClock: boolean;
   readonly version: Version | undefined;
@@ -18,8 +18,8 @@ interface Role {
 export async function prepareNode(
   node: LabNode,
   spec: DrillSpec,
-  history: GrowingHistory,
-  { names, withClock, version }: Role,
+  history: MutableHistory,
+  { names, withClock, version }: PrepareOptions,
 ): Promise<void> {
   if (withClock) history.notes = [...new Set([...history.notes, ...(await node.call(prepareClock, {}))])];
   const { prelude, setup, observe, write, invariants = [], calls = [] } = spec;
@@ -39,7 +39,7 @@ export async function prepareNode(
     .call(prepare, { program, labels })
     .catch((error) => Promise.reject(error instanceof AgentError ? new ExpressionError(error.message + advice) : error));
 
-  if (version) await noteClauses(node, version, history);
+  if (version) await recordHandlerClauses(node, version, history);
 
   // Take source locations from the new version, except for calls that only the old one makes.
   const described = history.drill.calls?.map((call, index) => {
@@ -56,9 +56,9 @@ export async function prepareNode(
   history.drill = { ...history.drill, invariants: prepared.invariants, expressions: Object.fromEntries(expressions) };
 }
 
-async function noteClauses(node: LabNode, version: Version, history: GrowingHistory): Promise<void> {
+async function recordHandlerClauses(node: LabNode, version: Version, history: MutableHistory): Promise<void> {
   const isKnown = () => history.deploy?.clauses?.some((clause) => clause.version === version);
-  const found = isKnown() ? [] : await node.call(clauses, {});
+  const found = isKnown() ? [] : await node.call(listHandlerClauses, {});
   const { deploy } = history;
   if (deploy && !isKnown())
     history.deploy = { ...deploy, clauses: [...(deploy.clauses ?? []), ...found.map((clause) => ({ ...clause, version }))] };

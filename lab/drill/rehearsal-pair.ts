@@ -7,10 +7,10 @@ import type { NodeGroup } from '../group';
 import type { Label } from '../history/drill';
 import { type LabNode, start } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
-import { discovers, joinPeers } from './discovery';
+import { joinPeers, usesDiscoveryLibrary } from './discovery';
 import type { Member } from './member';
 import { whileLoadingModules } from './startup';
-import type { Traits } from './traits';
+import type { ProjectTraits } from './traits';
 
 const stop = request<NoArgument, null>('Netsplit.Node', 'stop');
 
@@ -22,7 +22,7 @@ export class RehearsalPair {
     private readonly names: ReadonlyMap<Label, string>,
     private readonly first: LabNode,
     private second: LabNode | undefined,
-    private readonly traits: Traits,
+    private readonly traits: ProjectTraits,
     private readonly signal: AbortSignal,
   ) {}
 
@@ -57,7 +57,7 @@ export class RehearsalPair {
 
   async #join(node: LabNode): Promise<void> {
     await this.#introduce([...this.names.keys()]);
-    if (!(await node.call(discovers, {}))) await joinPeers(node);
+    if (!(await node.call(usesDiscoveryLibrary, {}))) await joinPeers(node);
     await node.call(start, {}, bootMs);
     await joinPeers(node);
   }

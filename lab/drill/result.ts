@@ -1,6 +1,6 @@
 /** The results of `netsplit drill`, as plain data for the reports, the picture and the editor. Types only. */
 import type { Severity } from '../../core/lint/rule';
-import type { DrillHistory, Label, Outline, ScenarioName } from '../history/drill';
+import type { DrillHistory, DrillOutline, Label, ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
 import type { DrillSpec } from './spec';
 
@@ -58,7 +58,7 @@ export interface ScenarioOutcome {
 }
 
 export interface DrillResult {
-  readonly drill: Outline;
+  readonly drill: DrillOutline;
   readonly status: DrillStatus;
   readonly scenarios: readonly ScenarioOutcome[];
   /** One for each rule, place and scenario. */
@@ -82,8 +82,8 @@ export interface DrillResult {
 }
 
 export type DrillProgress =
-  | { readonly type: 'planned'; readonly root: string; readonly drills: readonly Outline[] }
-  | { readonly type: 'started'; readonly drill: Outline }
+  | { readonly type: 'planned'; readonly root: string; readonly drills: readonly DrillOutline[] }
+  | { readonly type: 'started'; readonly drill: DrillOutline }
   /** Sent at each step and once a second. `finished` and `total` count scenarios across all drills and repetitions. */
   | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly text: string; readonly remainingMs: number }
   | { readonly type: 'finished'; readonly history: DrillHistory };

@@ -1,34 +1,34 @@
 /** Runs one drill: its control run, and its chains of scenarios on as many clusters as they need. */
 import { setMaxListeners } from 'node:events';
-import { consoleLabel, type Label, type Outline, type ScenarioName, type Timeline } from '../history/drill';
+import { consoleLabel, type DrillOutline, type Label, type ScenarioName, type Timeline } from '../history/drill';
 import type { Version } from '../history/versions';
-import type { Lab, Previous } from '../lab';
+import type { Lab, PreviousVersion } from '../lab';
 import { Fence } from '../nodes/fence';
 import { examine } from '../oracles/drill/index';
 import { type Capacity, capacityOf } from './capacity';
 import { consoleNameOf } from './console-name';
 import { Control } from './control';
 import { nodeNamesOf } from './outline';
-import { type GrowingHistory, prepareNode } from './prepare';
+import { type MutableHistory, prepareNode } from './prepare';
 import { bootOneByOne } from './scenarios/boot';
 import { scenarios } from './scenarios/index';
 import { StepError } from './script/nodes';
 import { Secrets } from './secrets';
-import { SingleVersions } from './single-versions';
+import { SingleVersionControls } from './single-versions';
 import type { DrillSpec } from './spec';
-import { ExpressionError, type Roll, Stage } from './stage';
-import type { Traits } from './traits';
+import { ExpressionError, type Rollout, Stage } from './stage';
+import type { ProjectTraits } from './traits';
 
 export interface PlannedDrill {
   readonly spec: DrillSpec;
-  readonly outline: Outline;
+  readonly outline: DrillOutline;
   /** The old version of the project, at the git ref `spec.from`. */
-  readonly previous?: Previous | undefined;
+  readonly previous?: PreviousVersion | undefined;
   readonly chains: readonly (readonly ScenarioName[])[];
 }
 
 export interface RunnerOptions {
-  readonly traits: Traits;
+  readonly traits: ProjectTraits;
   readonly signal: AbortSignal;
   nextValue(): number;
   onStep(text: string): void;
@@ -42,13 +42,13 @@ export interface RunnerOptions {
 const maxFailedBoots = 2;
 
 /** Whether the first cluster is certain to boot its nodes sequentially. If not, the drill boots a separate reference cluster that way. */
-function bootsAsUsual(chains: PlannedDrill['chains']): boolean {
+function firstClusterBootsSequentially(chains: PlannedDrill['chains']): boolean {
   const { form = bootOneByOne, obstacle } = scenarios[chains[0]?.[0] ?? 'boot'];
   return form === bootOneByOne && (!obstacle || chains.flat().every((name) => !scenarios[name].form));
 }
 
 export class Runner {
-  readonly history: GrowingHistory;
+  readonly history: MutableHistory;
   readonly capacity: Capacity;
   readonly secrets = new Secrets();
   /** Whether a scenario has run to its end. */
@@ -63,7 +63,7 @@ export class Runner {
   readonly #failedBoots = new Map<number, number>();
   readonly #control: Control;
   readonly #alone: Partial<Record<Version, Timeline>> = {};
-  readonly #singleVersions: SingleVersions;
+  readonly #singleVersions: SingleVersionControls;
   /** Resolves once a sequentially booted cluster has provided the baseline of normal behaviour, or has failed to. */
   #reference: Promise<void> | undefined;
   #onUsualBoot = () => {};
@@ -81,7 +81,7 @@ export class Runner {
     this.#signal = AbortSignal.any([options.signal, this.#failure.signal]);
     this.capacity = capacityOf(
       outline.nodes,
-      traits.shared ? 1 : chains.length * outline.repeat + (bootsAsUsual(chains) ? 0 : 1) + (previous ? 2 : 0),
+      traits.shared ? 1 : chains.length * outline.repeat + (firstClusterBootsSequentially(chains) ? 0 : 1) + (previous ? 2 : 0),
       lab.template,
     );
     this.#control = new Control(() => this.#open(1, 'control'), traits.shared !== undefined, options.onStep);
@@ -101,7 +101,7 @@ export class Runner {
     if (spec.script && !outline.script)
       this.history.notes = [...this.history.notes, 'The steps did not run, because other scenarios were chosen.'];
     const hasRoom = this.capacity.clusters >= outline.repeat + 2;
-    this.#singleVersions = new SingleVersions(this.history, hasRoom, (roll) => this.#runAlone(roll).catch(this.#fail));
+    this.#singleVersions = new SingleVersionControls(this.history, hasRoom, (roll) => this.#runAlone(roll).catch(this.#fail));
   }
 
   /** Rejects with the first error, or the reason of the signal, after all nodes have ended. */
@@ -114,7 +114,7 @@ export class Runner {
     this.#signal.throwIfAborted();
     const started = this.#control.start(this.history);
     if (this.options.traits.shared) await started.catch(this.#fail);
-    const reference = bootsAsUsual(chains) ? undefined : this.#runReference().catch(this.#fail);
+    const reference = firstClusterBootsSequentially(chains) ? undefined : this.#runReference().catch(this.#fail);
     this.#reference = reference ?? new Promise((resolve) => (this.#onUsualBoot = resolve));
     if (this.capacity.clusters === 1) await reference;
     const workers = Array.from({ length: this.capacity.clusters }, work);
@@ -133,7 +133,7 @@ export class Runner {
 
   readonly #fail = (error: unknown): void => this.#failure.abort(error);
 
-  async #open(repetition: number, role: 'control' | 'reference' | 'with clock' | 'plain', later = 0, roll?: Roll): Promise<Stage> {
+  async #open(repetition: number, role: 'control' | 'reference' | 'with clock' | 'plain', later = 0, roll?: Rollout): Promise<Stage> {
     this.#signal.throwIfAborted();
     const { traits, nextValue, onStep } = this.options;
     const isControl = role === 'control';
@@ -184,7 +184,7 @@ export class Runner {
     await stage.cluster.close();
   }
 
-  async #runAlone(roll: Roll): Promise<void> {
+  async #runAlone(roll: Rollout): Promise<void> {
     this.options.onStep(`the ${roll.from} version restarts alone, as a control`);
     const stage = await this.#open(0, 'reference', 0, roll);
     this.#alone[roll.from] = stage.timeline;

@@ -3,10 +3,10 @@ import { maskWith } from '../../core/text/mask';
 import type { DrillHistory } from '../history/drill';
 
 /** Identifier fields, which contain no application data and are not masked. */
-const verbatim = new Set(['id', 'path', 'pid', 'on', 'digest', 'commit']);
+const unmaskedFields = new Set(['id', 'path', 'pid', 'on', 'digest', 'commit']);
 
 /** Matches values to leave alone: existing masks, and the node names and pids that oracles parse in names like `{:token_cache, node()}`. */
-const noSecret = /^(?:\*\*\*\d*…?|:"?[\w-]+@(?:127\.0\.0\.1|localhost)"?|#(?:PID|Reference|Port)<.*>)$/;
+const nonSecretPattern = /^(?:\*\*\*\d*…?|:"?[\w-]+@(?:127\.0\.0\.1|localhost)"?|#(?:PID|Reference|Port)<.*>)$/;
 
 /** Numbers the secrets of one drill, as `***1` and `***2`, so that texts are equal after masking only if they were before. */
 export class Secrets {
@@ -14,7 +14,7 @@ export class Secrets {
 
   readonly hide = (text: string): string =>
     maskWith(text, (secret) => {
-      if (noSecret.test(secret)) return secret;
+      if (nonSecretPattern.test(secret)) return secret;
       if (!this.#numbers.has(secret)) this.#numbers.set(secret, this.#numbers.size + 1);
       return `***${this.#numbers.get(secret)}`;
     });
@@ -30,7 +30,7 @@ export class Secrets {
     const copyOfParts = (value: object) =>
       Array.isArray(value)
         ? value.map(copyOf)
-        : Object.fromEntries(Object.entries(value).map(([key, part]) => [key, verbatim.has(key) ? part : copyOf(part)]));
+        : Object.fromEntries(Object.entries(value).map(([key, part]) => [key, unmaskedFields.has(key) ? part : copyOf(part)]));
     const masked = copyOf(history) as DrillHistory;
     // Keep the name unmasked, since the editor looks drills up by name.
     return { ...masked, drill: { ...masked.drill, name: history.drill.name } };

@@ -8,7 +8,7 @@ export class Mismatch extends Error {
   path = '';
 }
 
-export function where<T>(check: Check<T>, holds: (value: T) => boolean, expected: string): Check<T> {
+export function refine<T>(check: Check<T>, holds: (value: T) => boolean, expected: string): Check<T> {
   return (value) => {
     const checked = check(value);
     if (!holds(checked)) throw new Mismatch(expected);
@@ -16,26 +16,29 @@ export function where<T>(check: Check<T>, holds: (value: T) => boolean, expected
   };
 }
 
-const is = <T>(holds: (value: unknown) => boolean, expected: string) => where((value) => value as T, holds, expected);
+const fromPredicate = <T>(holds: (value: unknown) => boolean, expected: string) => refine((value) => value as T, holds, expected);
 
-export const string = is<string>((value) => typeof value === 'string', 'a string');
-export const number = is<number>(Number.isFinite, 'a number');
-export const boolean = is<boolean>((value) => typeof value === 'boolean', 'true or false');
-const list = is<readonly unknown[]>(Array.isArray, 'a list');
-const fields = is<Readonly<Record<string, unknown>>>(
+export const string = fromPredicate<string>((value) => typeof value === 'string', 'a string');
+export const number = fromPredicate<number>(Number.isFinite, 'a number');
+export const boolean = fromPredicate<boolean>((value) => typeof value === 'boolean', 'true or false');
+const list = fromPredicate<readonly unknown[]>(Array.isArray, 'a list');
+const plainObject = fromPredicate<Readonly<Record<string, unknown>>>(
   (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
   'an object',
 );
 
 export function oneOf<const T extends readonly (string | number)[]>(...values: T): Check<T[number]> {
-  return is((value) => values.some((each) => each === value), values.length > 1 ? `one of ${values.join(', ')}` : String(values[0]));
+  return fromPredicate(
+    (value) => values.some((each) => each === value),
+    values.length > 1 ? `one of ${values.join(', ')}` : String(values[0]),
+  );
 }
 
 export function optional<T>(check: Check<T>): Check<T | undefined> {
   return (value) => (value === undefined || value === null ? undefined : check(value));
 }
 
-function at<T>(step: string, check: Check<T>, value: unknown): T {
+function checkAtPath<T>(step: string, check: Check<T>, value: unknown): T {
   try {
     return check(value);
   } catch (error) {
@@ -45,44 +48,46 @@ function at<T>(step: string, check: Check<T>, value: unknown): T {
 }
 
 export function array<T>(check: Check<T>): Check<readonly T[]> {
-  return (value) => list(value).map((item, index) => at(`[${index}]`, check, item));
+  return (value) => list(value).map((item, index) => checkAtPath(`[${index}]`, check, item));
 }
 
 export function record<T>(check: Check<T>): Check<Readonly<Record<string, T>>> {
   return (value) =>
-    Object.fromEntries(Object.entries(fields(value)).map(([key, item]) => [key, at(`[${JSON.stringify(key)}]`, check, item)]));
+    Object.fromEntries(
+      Object.entries(plainObject(value)).map(([key, item]) => [key, checkAtPath(`[${JSON.stringify(key)}]`, check, item)]),
+    );
 }
 
 type Shape = Readonly<Record<string, Check<unknown>>>;
 type OptionalKeys<S extends Shape> = { [K in keyof S]: undefined extends ReturnType<S[K]> ? K : never }[keyof S];
-type Checked<S extends Shape> = { [K in Exclude<keyof S, OptionalKeys<S>>]: ReturnType<S[K]> } & {
+type CheckedObject<S extends Shape> = { [K in Exclude<keyof S, OptionalKeys<S>>]: ReturnType<S[K]> } & {
   [K in OptionalKeys<S>]?: NonNullable<ReturnType<S[K]>>;
 };
 
-export function object<S extends Shape>(shape: S): Check<Checked<S>> {
+export function object<S extends Shape>(shape: S): Check<CheckedObject<S>> {
   return (value) => {
-    const given = fields(value);
-    const entries = Object.entries(shape).map(([key, check]) => [key, at(`.${key}`, check, given[key])]);
+    const given = plainObject(value);
+    const entries = Object.entries(shape).map(([key, check]) => [key, checkAtPath(`.${key}`, check, given[key])]);
     return Object.fromEntries(entries.filter(([, checked]) => checked !== undefined));
   };
 }
 
 /** A union whose members differ in the value of one field. */
-export function tagged<T extends Record<Tag, string>, Tag extends string>(
+export function taggedUnion<T extends Record<Tag, string>, Tag extends string>(
   tag: Tag,
   members: { [Name in T[Tag]]: Check<Omit<Extract<T, Record<Tag, Name>>, Tag>> },
 ): Check<T> {
   const names = oneOf(...Object.keys(members));
   return (value) => {
-    const name = at(`.${tag}`, names, fields(value)[tag]) as T[Tag];
+    const name = checkAtPath(`.${tag}`, names, plainObject(value)[tag]) as T[Tag];
     return { [tag]: name, ...members[name](value) } as unknown as T;
   };
 }
 
 /** A union whose members differ in which field they have. */
-export function either<T>(members: Readonly<Record<string, Check<T>>>): Check<T> {
+export function unionByField<T>(members: Readonly<Record<string, Check<T>>>): Check<T> {
   return (value) => {
-    const check = Object.entries(members).find(([key]) => key in fields(value))?.[1];
+    const check = Object.entries(members).find(([key]) => key in plainObject(value))?.[1];
     if (!check) throw new Mismatch(`an object with ${Object.keys(members).join(' or ')}`);
     return check(value);
   };

@@ -4,10 +4,10 @@
  */
 import type { DrillHistory } from '../history/drill';
 import type { Version } from '../history/versions';
-import { suspectsOf } from '../oracles/drill/mixture';
-import type { Roll } from './stage';
+import { suspectsOf } from '../oracles/drill/mixed-versions';
+import type { Rollout } from './stage';
 
-export class SingleVersions {
+export class SingleVersionControls {
   #running: Promise<unknown> | undefined;
   /** The highest number of node replacements in any mixed-version cluster. */
   #replaced = 0;
@@ -21,11 +21,11 @@ export class SingleVersions {
     /** Whether there is capacity to run the controls concurrently with other clusters. */
     private readonly hasRoom: boolean,
     /** Runs one control. Must not reject. */
-    private readonly run: (roll: Roll) => Promise<void>,
+    private readonly run: (roll: Rollout) => Promise<void>,
   ) {}
 
   /** Returns the rollout for a mixed-version cluster, which tracks its progress and may start the controls. */
-  mixed(): Roll {
+  mixed(): Rollout {
     let replaced = 0;
     const goesOn = () => {
       this.#replaced = Math.max(this.#replaced, ++replaced);

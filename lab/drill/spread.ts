@@ -5,12 +5,12 @@ import type { Cluster } from './cluster';
 import type { Member } from './member';
 
 /** For each read, a digest of what each node answers. */
-type Answers = ReadonlyMap<number, ReadonlyMap<Label, string>>;
+type ReadDigests = ReadonlyMap<number, ReadonlyMap<Label, string>>;
 
 /** The pauses between the reads that wait for a change to reach every node. */
 const pausesMs = [20, 80, 300, 600];
 
-export class Spread {
+export class PropagationProbe {
   /** Change/read pairs that did not propagate even to a node of the same version. They are node-local, and not awaited again. */
   readonly #local = new Set<string>();
 
@@ -57,7 +57,7 @@ export class Spread {
     }
   }
 
-  async #answers(keys: readonly number[]): Promise<Answers> {
+  async #answers(keys: readonly number[]): Promise<ReadDigests> {
     const reads = this.caller.forKeys(this.caller.withRole('read'), keys);
     const answers = new Map<number, Map<Label, string>>();
     for (const member of this.cluster.members) {

@@ -6,7 +6,7 @@ import { scriptLabel } from '../history/script';
 import type { Version } from '../history/versions';
 import type { LabNode } from '../nodes/node';
 import { AgentError, TimeoutError } from '../nodes/vm';
-import { isUndecided, outagesOf } from '../oracles/drill/availability';
+import { isOutageUndecided, outagesOf } from '../oracles/drill/availability';
 import { isDamaged, type Problem, problemsNow } from '../oracles/drill/index';
 import { failingCalls } from '../oracles/drill/no-longer-works';
 import { isRole, liveHolders, nameKey, stateOf } from '../oracles/drill/state';
@@ -14,7 +14,7 @@ import { bind, setup } from './agent';
 import { Cluster, type ClusterOptions } from './cluster';
 import { Comparison } from './comparison';
 import { Traffic } from './traffic';
-import { defaultSettleMs, type Traits } from './traits';
+import { defaultSettleMs, type ProjectTraits } from './traits';
 import { Watch } from './watch';
 import { Workload } from './workload';
 
@@ -22,7 +22,7 @@ import { Workload } from './workload';
 export class ExpressionError extends LabError {}
 
 /** The versions that a deploy moves between. They are equal in its control runs. */
-export interface Roll {
+export interface Rollout {
   readonly from: Version;
   readonly to: Version;
   /** Called before each node is replaced. Returning false ends the rollout. */
@@ -30,7 +30,7 @@ export interface Roll {
 }
 
 export interface StageOptions extends ClusterOptions {
-  readonly roll: Roll | undefined;
+  readonly roll: Rollout | undefined;
   /** The history so far. */
   readonly history: DrillHistory;
   readonly repetition: number;
@@ -46,7 +46,7 @@ export interface StageOptions extends ClusterOptions {
 }
 
 /** A cluster has settled once nothing was wrong for this long, in at least this many looks. */
-const quiet = { ms: 1500, looks: 4 };
+const settleThreshold = { ms: 1500, looks: 4 };
 /** A wait times out only after one look per this interval, or at three times its limit if looks are slower than that. */
 const slowLookMs = 750;
 /** How long a restarted process gets to restore its state, unless `settle` is set. */
@@ -59,12 +59,12 @@ export class Stage {
   readonly watch: Watch;
   readonly timeline: Timeline;
   readonly history: DrillHistory;
-  readonly traits: Traits;
+  readonly traits: ProjectTraits;
   /** The labels that the cluster starts with, then the spare ones. */
   readonly labels: readonly Label[];
   /** Undefined if the drill has no calls. */
   readonly traffic: Traffic | undefined;
-  readonly roll: Roll | undefined;
+  readonly roll: Rollout | undefined;
   /** Problems that already outlasted a wait, by `problemGroupKey`. A deploy continues despite them, and does not wait for them again. */
   readonly #outlasted = new Set<string>();
   readonly #workload: Workload;
@@ -149,7 +149,7 @@ export class Stage {
   }
 
   /** Returns the nodes that are up, most important first: ranked by roles and leaders, then names, then the user's processes. */
-  byWeight(labels = this.cluster.up): readonly Label[] {
+  byImportance(labels = this.cluster.up): readonly Label[] {
     const weightOf = (label: Label) => {
       const held = this.heldBy(label).map(({ registry }) => ({ role: 1e9, ra: 1e7, oban: 900 })[registry as string] ?? 1000);
       const own = Object.values(this.watch.latest.get(label)?.processes ?? {}).filter(({ place }) => place).length;
@@ -170,7 +170,7 @@ export class Stage {
     for (let looks = 1; ; looks++) {
       await (looks === 1 ? this.watch.now() : this.watch.next());
       if (isDone()) return true;
-      if (isOver(this.cluster.now() - since, looks, limitMs)) return false;
+      if (hasTimedOut(this.cluster.now() - since, looks, limitMs)) return false;
     }
   }
 
@@ -232,7 +232,8 @@ export class Stage {
     this.watch.isObserving = this.#isSetUp;
     const since = this.cluster.now();
     const settled = await this.#untilQuiet(since);
-    if (this.roll && !settled) for (const problem of problemsNow(this.history, this.timeline)) this.#outlasted.add(sortOf(problem));
+    if (this.roll && !settled)
+      for (const problem of problemsNow(this.history, this.timeline)) this.#outlasted.add(problemGroupKey(problem));
     this.cluster.record({ type: 'judged', since, settled });
     this.watch.isObserving = false;
   }
@@ -251,7 +252,7 @@ export class Stage {
     for (const since = this.cluster.now(); this.cluster.now() - since < limitMs; await this.watch.next()) {
       // A call that hangs has not failed yet.
       await this.#workload.answered();
-      if (!isUndecided(this.history, this.timeline)) return;
+      if (!isOutageUndecided(this.history, this.timeline)) return;
     }
   }
 
@@ -355,7 +356,7 @@ export class Stage {
     const tell = this.#waitingFor('the cluster to recover', this.history.settle.ms);
     // The control ignores `eventually` invariants, which need not hold on a single node.
     const isAwaited = (problem: Problem) =>
-      (!this.options.isControl || !problem.key.startsWith('eventually ')) && !this.#outlasted.has(sortOf(problem));
+      (!this.options.isControl || !problem.key.startsWith('eventually ')) && !this.#outlasted.has(problemGroupKey(problem));
     for (let looks = 1; this.cluster.up.length > 0; looks++) {
       await (looks === 1 ? this.watch.now() : this.watch.next());
       const now = this.cluster.now();
@@ -366,8 +367,8 @@ export class Stage {
       const restoredBy =
         this.history.settle === this.traits.settle ? Math.max(2 * (takenOverAt - since), takenOverAt - since + restoreMs) : Infinity;
       if (this.watch.isConnected && problems.length === 0) {
-        if (++clean.looks >= quiet.looks && now - clean.since >= quiet.ms) return true;
-      } else if (isOver(now - since, looks, Math.min(restoredBy, this.history.settle.ms))) return false;
+        if (++clean.looks >= settleThreshold.looks && now - clean.since >= settleThreshold.ms) return true;
+      } else if (hasTimedOut(now - since, looks, Math.min(restoredBy, this.history.settle.ms))) return false;
       else {
         clean = { since: now, looks: 0 };
         tell();
@@ -377,9 +378,9 @@ export class Stage {
   }
 }
 
-const sortOf = ({ kind, module, subject }: Problem): string => `${kind} ${module ?? subject}`;
+const problemGroupKey = ({ kind, module, subject }: Problem): string => `${kind} ${module ?? subject}`;
 
 /** Whether a wait has timed out. The limit stretches if looks are slow, since the application is then slow too. */
-function isOver(elapsedMs: number, looks: number, limitMs: number): boolean {
-  return elapsedMs >= limitMs && looks >= quiet.looks && (looks >= limitMs / slowLookMs || elapsedMs >= 3 * limitMs);
+function hasTimedOut(elapsedMs: number, looks: number, limitMs: number): boolean {
+  return elapsedMs >= limitMs && looks >= settleThreshold.looks && (looks >= limitMs / slowLookMs || elapsedMs >= 3 * limitMs);
 }

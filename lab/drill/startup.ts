@@ -2,23 +2,23 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { consoleLabel, type Label } from '../history/drill';
 import { isPortTaken, missingNodesError, missingVariable, startError, startTimeoutError } from '../nodes/explain';
-import { startTimeoutMs, strangers } from '../nodes/node';
+import { listUnknownNodes, startTimeoutMs } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
 import { AgentError, TimeoutError } from '../nodes/vm';
 import { look } from './agent';
-import { bootingTimeoutMs, type Cause, type Member } from './member';
+import { bootingTimeoutMs, type ExitCause, type Member } from './member';
 
 const loadedModules = request<NoArgument, number>('Netsplit.Node', 'loaded_modules');
 
 /** A boot that has loaded no module for this long waits for something, such as a quorum. */
 const stallMs = 2500;
-const stepMs = 250;
+const pollIntervalMs = 250;
 
 /** Resolves when the boot has finished or stalled. */
 export async function whileLoadingModules(member: Member, signal: AbortSignal): Promise<void> {
   let [modules, unchanged] = [0, 0];
-  while (member.state === 'booting' && unchanged < stallMs / stepMs) {
-    await Promise.race([member.booted, delay(stepMs)]);
+  while (member.state === 'booting' && unchanged < stallMs / pollIntervalMs) {
+    await Promise.race([member.booted, delay(pollIntervalMs)]);
     signal.throwIfAborted();
     const now = await member.node.call(loadedModules, {}, bootingTimeoutMs).catch(() => modules);
     [modules, unchanged] = [now, now === modules ? unchanged + 1 : 0];
@@ -26,8 +26,8 @@ export async function whileLoadingModules(member: Member, signal: AbortSignal): 
 }
 
 /** Throws if the application on one of these nodes has tried to reach a node that is not among `names`. */
-export async function checkContacts(members: readonly Member[], names: ReadonlyMap<Label, string>): Promise<void> {
-  const missing = (await Promise.all(members.map(({ node }) => node.call(strangers, {}, bootingTimeoutMs).catch(() => [])))).flat();
+export async function checkNoUnknownNodes(members: readonly Member[], names: ReadonlyMap<Label, string>): Promise<void> {
+  const missing = (await Promise.all(members.map(({ node }) => node.call(listUnknownNodes, {}, bootingTimeoutMs).catch(() => [])))).flat();
   const own = [...names].flatMap(([label, name]) => (label === consoleLabel ? [] : [name]));
   if (missing.length > 0) throw missingNodesError([...new Set(missing)].sort(), own);
 }
@@ -37,11 +37,11 @@ export async function explainFailedBoot(
   member: Member,
   failure: Error,
   { names, mixEnv }: { readonly names: ReadonlyMap<Label, string>; readonly mixEnv: string },
-): Promise<{ readonly state: 'boot-hung' | 'boot-failed'; readonly cause: Cause }> {
+): Promise<{ readonly state: 'boot-hung' | 'boot-failed'; readonly cause: ExitCause }> {
   const { node } = member;
   const log = node.vm.output();
   const isHung = failure instanceof TimeoutError;
-  await checkContacts([member], names);
+  await checkNoUnknownNodes([member], names);
   const isInput = isPortTaken(failure.message) || missingVariable(failure.message) !== undefined;
   member.bootError = isHung
     ? startTimeoutError(log, node.label, startTimeoutMs)

@@ -14,14 +14,14 @@ export async function tickMsOn(node: LabNode): Promise<number | undefined> {
   return seconds ? seconds * 1000 : undefined;
 }
 
-const launchFile = /^(?:vm\.args|env\.sh|Dockerfile|Procfile|fly\.toml|(?:docker-)?compose\b|prod\.exs|sys\.config)/;
+const launchFilePattern = /^(?:vm\.args|env\.sh|Dockerfile|Procfile|fly\.toml|(?:docker-)?compose\b|prod\.exs|sys\.config)/;
 
 /** Returns the largest literal `net_ticktime` in the release's launch files, which the lab's own nodes do not load. */
 export function releaseTickMs(root: string): number | undefined {
   const files = ['.', 'rel', 'rel/overlays', 'config']
     .map((name) => path.join(root, name))
     .filter((directory) => existsSync(directory) && statSync(directory).isDirectory())
-    .flatMap((directory) => readdirSync(directory).flatMap((name) => (launchFile.test(name) ? path.join(directory, name) : [])))
+    .flatMap((directory) => readdirSync(directory).flatMap((name) => (launchFilePattern.test(name) ? path.join(directory, name) : [])))
     .filter((file) => existsSync(file) && statSync(file).isFile());
   const seconds = files.flatMap((file) => {
     const text = readFileSync(file, 'utf8').replace(/(?:#|%%).*/g, '');

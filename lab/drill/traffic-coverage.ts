@@ -1,13 +1,13 @@
 /** Summarizes which of a drill's calls were checked, and which functions `--explore` skipped. */
-import { counted, shortened } from '../../core/text/words';
+import { countWithNoun, truncateLine } from '../../core/text/words';
 import type { DrillHistory } from '../history/drill';
 import type { Exploration, Omission } from '../history/traffic';
-import { exclusiveIn } from '../oracles/drill/exclusive-reads';
+import { exclusiveReadRecords } from '../oracles/drill/exclusive-reads';
 import { isRepeated, workingCalls } from '../oracles/drill/no-longer-works';
 import { reachesOwnCode } from '../oracles/drill/own-code';
 import { namesWithState } from '../oracles/drill/reset';
 import { stateOf } from '../oracles/drill/state';
-import { calledIn, listOf } from '../oracles/drill/text';
+import { calledFunctionName, listOf } from '../oracles/drill/text';
 
 export interface TrafficCoverage {
   /** The user's calls that had to work after each fault. */
@@ -18,12 +18,12 @@ export interface TrafficCoverage {
   readonly caveat: string | undefined;
 }
 
-const mostReasons = 4;
+const maxReasons = 4;
 
 /** Lists skipped functions: one line for each of the first few reasons, and one for all the rest. */
-function omitted(title: string, omissions: readonly Omission[] = []): readonly string[] {
+function omissionLines(title: string, omissions: readonly Omission[] = []): readonly string[] {
   const all = [...new Set(omissions.map(({ reason }) => reason))];
-  const reasons = all.length > mostReasons + 1 ? all.slice(0, mostReasons) : all;
+  const reasons = all.length > maxReasons + 1 ? all.slice(0, maxReasons) : all;
   const namesOf = (has: (reason: string) => boolean) => omissions.flatMap(({ name, reason }) => (has(reason) ? name : []));
   const others = namesOf((reason) => !reasons.includes(reason));
   return [
@@ -32,17 +32,17 @@ function omitted(title: string, omissions: readonly Omission[] = []): readonly s
         `${title}: ${listOf(
           namesOf((each) => each === reason),
           4,
-        )} (${shortened(reason, 140)}).`,
+        )} (${truncateLine(reason, 140)}).`,
     ),
     ...(others.length > 0 ? [`${title}: ${listOf(others, 30)} (other reasons, which --format json lists).`] : []),
   ];
 }
 
 function caveatOf({ functions, leftOut }: Exploration, kept: number): string {
-  const remedy = 'Add a function with --explore-with, or write the calls with --setup or --write.';
-  if (kept > 0) return `--explore wrote nothing: no call was seen to start a process or change state, so no loss could show. ${remedy}`;
-  if (functions.length > 0) return `--explore called nothing in the drill: the rehearsal dropped every function. ${remedy}`;
-  return `--explore called nothing: ${leftOut.length > 0 ? 'it left out every function' : 'it found no public function that uses a process'}. ${remedy}`;
+  const advice = 'Add a function with --explore-with, or write the calls with --setup or --write.';
+  if (kept > 0) return `--explore wrote nothing: no call was seen to start a process or change state, so no loss could show. ${advice}`;
+  if (functions.length > 0) return `--explore called nothing in the drill: the rehearsal dropped every function. ${advice}`;
+  return `--explore called nothing: ${leftOut.length > 0 ? 'it left out every function' : 'it found no public function that uses a process'}. ${advice}`;
 }
 
 export function trafficCoverage(history: DrillHistory): TrafficCoverage {
@@ -57,24 +57,24 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
   const checked = calls.filter((call, index) => works(index) && isRepeated(call) && reachesOwnCode(call)).map(({ text }) => text);
   const broken = calls.flatMap(({ text }, index) => {
     const error = works(index) ? undefined : outcomes.find(({ call }) => call === index)?.error;
-    return error ? [`${text} never worked, so it was not checked: ${shortened(error, 200)}`] : [];
+    return error ? [`${text} never worked, so it was not checked: ${truncateLine(error, 200)}`] : [];
   });
   const states = namesWithState(history).length;
   const exclusive = calls.flatMap(({ text }, call) =>
-    clusters.some((timeline) => exclusiveIn(history, stateOf(timeline), call).length > 0) ? calledIn(text) : [],
+    clusters.some((timeline) => exclusiveReadRecords(history, stateOf(timeline), call).length > 0) ? calledFunctionName(text) : [],
   );
   const lines = [
     history.deploy &&
       `Deployed from ${drill.from} (${history.deploy.commit.slice(0, 7)}) to the working tree. Only code that the drill ran was compared.`,
     explored?.functions.length &&
-      `Explored ${counted(explored.functions.length, 'function')} with seed ${explored.seed}, and kept ${counted(calls.length, 'call')}.`,
-    ...omitted('Left out', explored?.leftOut),
-    ...omitted('Dropped in the rehearsal', explored?.dropped),
-    checked.length > 0 && `Watched for raises and exits: ${listOf([...new Set(checked.map(calledIn))], 6)}.`,
+      `Explored ${countWithNoun(explored.functions.length, 'function')} with seed ${explored.seed}, and kept ${countWithNoun(calls.length, 'call')}.`,
+    ...omissionLines('Left out', explored?.leftOut),
+    ...omissionLines('Dropped in the rehearsal', explored?.dropped),
+    checked.length > 0 && `Watched for raises and exits: ${listOf([...new Set(checked.map(calledFunctionName))], 6)}.`,
     exclusive.length > 0 && `Watched for two leaders that outlast a fault: ${listOf(exclusive, 4)}.`,
     outcomes.length > 0 &&
       (states > 0
-        ? `Watched for a return to the first state: ${counted(states, 'cluster-wide name')}. A partial loss needs --write and --observe.`
+        ? `Watched for a return to the first state: ${countWithNoun(states, 'cluster-wide name')}. A partial loss needs --write and --observe.`
         : 'Not watched for lost state: the calls made no lasting change to a process with a cluster-wide name.'),
     outcomes.length > 0 &&
       states === 0 &&

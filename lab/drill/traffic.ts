@@ -5,7 +5,7 @@ import { isRole, liveHolders, stateOf } from '../oracles/drill/state';
 import { Caller } from './caller';
 import type { Cluster } from './cluster';
 import type { Member } from './member';
-import { Spread } from './spread';
+import { PropagationProbe } from './spread';
 import type { Watch } from './watch';
 
 export const defaultKeys = 6;
@@ -20,7 +20,7 @@ export class Traffic {
   /** Counts the rounds of changes. Passed to the calls as `i`. */
   round = 0;
   readonly #caller: Caller;
-  readonly #spread: Spread;
+  readonly #spread: PropagationProbe;
   readonly #keys: readonly number[];
   /** Maps each on-demand name to the index of the call that first started its holder. */
   readonly #origins = new Map<string, number>();
@@ -37,7 +37,7 @@ export class Traffic {
     keys = defaultKeys,
   ) {
     this.#caller = new Caller(cluster, history.drill.calls ?? []);
-    this.#spread = new Spread(cluster, this.#caller);
+    this.#spread = new PropagationProbe(cluster, this.#caller);
     this.#keys = Array.from({ length: keys }, (_, index) => index + 1);
     this.#lastKey = keys;
   }

@@ -5,7 +5,7 @@ import type { Environment } from '../nodes/child';
 import { packagesOf, sharedStoreOf, sourcesOf, variablesIn } from '../nodes/shared-stores';
 import { releaseTickMs } from './tick-time';
 
-export interface Traits {
+export interface ProjectTraits {
   readonly settle: DrillHistory['settle'];
   /** How long after its boot a library may still be starting processes. */
   readonly warmUpMs: number;
@@ -22,7 +22,7 @@ export interface Traits {
 
 export const defaultSettleMs = 12_000;
 
-export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[], serial = false): Traits {
+export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[], serial = false): ProjectTraits {
   const sources = sourcesOf(lab.project);
   const packages = packagesOf(lab.project, sources);
   const [slowest] = packages.filter(({ recoversInMs }) => recoversInMs).sort((a, b) => (b.recoversInMs ?? 0) - (a.recoversInMs ?? 0));

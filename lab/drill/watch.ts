@@ -91,7 +91,7 @@ export class Watch {
       const [{ label }, seen] = [member.node, looks[index]];
       if (!seen || member.state !== 'up') continue;
       const previous = this.#previous.get(label);
-      const shared = previous?.owner === member ? share(previous.look, seen) : seen;
+      const shared = previous?.owner === member ? reuseEqualParts(previous.look, seen) : seen;
       if (shared !== previous?.look) changed[label] = shared;
       this.#previous.set(label, { owner: member, look: shared });
       latest.set(label, shared);
@@ -102,11 +102,11 @@ export class Watch {
 }
 
 /** Returns `next` with its unchanged subtrees replaced by those of `previous`, so that long histories stay small. Mutates `next`. */
-function share<T>(previous: unknown, next: T): T {
+function reuseEqualParts<T>(previous: unknown, next: T): T {
   if (typeof previous !== 'object' || typeof next !== 'object' || !previous || !next) return next;
   const [before, after] = [previous as Record<string, unknown>, next as Record<string, unknown>];
   const keys = Object.keys(after);
-  for (const key of keys) after[key] = share(before[key], after[key]);
+  for (const key of keys) after[key] = reuseEqualParts(before[key], after[key]);
   const isSame =
     Array.isArray(previous) === Array.isArray(next) &&
     keys.length === Object.keys(before).length &&

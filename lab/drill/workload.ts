@@ -1,6 +1,6 @@
 /** Calls `write` on every node that is up, one write after the other on each, with a counter that never repeats. */
 
-import { type Label, nodeIsSilent } from '../history/drill';
+import { type Label, noReplyAnswer } from '../history/drill';
 import { type WriteOutcome, write } from './agent';
 import type { Cluster } from './cluster';
 import type { Member } from './member';
@@ -61,7 +61,7 @@ export class Workload {
     const [since, value] = [this.cluster.now(), this.nextValue()];
     const { acknowledged, answer, place } = await node
       .call(write, { i: value, timeoutMs: writeTimeoutMs }, replyTimeoutMs)
-      .catch((): WriteOutcome => ({ acknowledged: false, answer: nodeIsSilent }));
+      .catch((): WriteOutcome => ({ acknowledged: false, answer: noReplyAnswer }));
     if (acknowledged) this.acknowledged.set(node.label, since);
     else this.lastAnswer = answer;
     const outcome = acknowledged ? 'acknowledged' : 'indeterminate';

@@ -4,14 +4,14 @@ import { limits } from '../../core/text/limits';
 import type { Invariant, ScenarioName } from '../history/drill';
 import type { LabNode } from '../nodes/node';
 import { request } from '../nodes/protocol';
-import { type FileArgument, filesIn, findFiles, type OnMisnamed, type Parsed, readWritten, type Text } from '../written';
+import { type FileArgument, filesIn, findFiles, type OnMisnamed, type ParsedSource, type ParseResult, readScenarioFile } from '../written';
 import type { DrillPlanner } from './drill';
 import { scenarioNames } from './scenarios/index';
 import type { Call, DrillSpec, Expression, Script } from './spec';
 
 interface Drill
   extends Pick<DrillSpec, 'nodes' | 'split' | 'scenarios' | 'repeat' | 'keys' | 'from'>,
-    Partial<Record<'setup' | 'observe' | 'write', Text>> {
+    Partial<Record<'setup' | 'observe' | 'write', ParsedSource>> {
   readonly name: string;
   readonly line: number;
   /** In milliseconds. */
@@ -19,12 +19,12 @@ interface Drill
   readonly console_name?: string;
   readonly node_names?: readonly string[];
   readonly accept_unavailable?: string;
-  readonly steps?: Omit<Script, 'expression'> & { readonly expression: Text };
-  readonly calls?: readonly (Omit<Call, 'expression'> & { readonly expression: Text })[];
-  readonly invariants: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Text })[];
+  readonly steps?: Omit<Script, 'expression'> & { readonly expression: ParsedSource };
+  readonly calls?: readonly (Omit<Call, 'expression'> & { readonly expression: ParsedSource })[];
+  readonly invariants: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: ParsedSource })[];
 }
 
-const parse = request<{ text: string; scenarios: readonly ScenarioName[]; limits: typeof limits }, Parsed<Drill>>(
+const parse = request<{ text: string; scenarios: readonly ScenarioName[]; limits: typeof limits }, ParseResult<Drill>>(
   'Netsplit.Drill.DrillFile',
   'parse',
 );
@@ -43,7 +43,7 @@ export function planDrillFiles(files: readonly FileArgument[]): DrillPlanner {
     try {
       const specs = new Map<string, DrillSpec>();
       for (const file of files) {
-        const { shown, prelude, blocks } = await readWritten('drill', lab.project.root, file, (text) =>
+        const { shown, prelude, blocks } = await readScenarioFile('drill', lab.project.root, file, (text) =>
           node.call(parse, { text, scenarios: scenarioNames, limits }),
         );
         for (const drill of blocks) specs.set(`${shown}:${drill.name}`, specOf(drill, prelude, shown));
@@ -57,10 +57,10 @@ export function planDrillFiles(files: readonly FileArgument[]): DrillPlanner {
 
 function specOf(
   { line, settle, console_name, node_names, accept_unavailable, steps, setup, observe, write, invariants, calls, ...settings }: Drill,
-  prelude: Text,
+  prelude: ParsedSource,
   path: string,
 ): DrillSpec {
-  const expressionOf = ({ line, ...code }: Text): Required<Expression> => ({ ...code, place: { path, line } });
+  const expressionOf = ({ line, ...code }: ParsedSource): Required<Expression> => ({ ...code, place: { path, line } });
   return {
     ...settings,
     place: { path, line },

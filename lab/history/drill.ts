@@ -260,7 +260,7 @@ export interface ExpressionOutline extends Pick<Invariant, 'target' | 'own'> {
 }
 
 /** A drill's resolved settings, without its executable code. */
-export interface Outline {
+export interface DrillOutline {
   readonly id: string;
   readonly name: string;
   /** The drill's location in its file. Absent for a command-line drill. */
@@ -283,7 +283,7 @@ export interface Outline {
 }
 
 export interface DrillHistory {
-  readonly drill: Outline;
+  readonly drill: DrillOutline;
   /** The longest wait for the cluster to settle, and the library or flag that it follows from. */
   readonly settle: { readonly ms: number; readonly because: string };
   /**
@@ -319,7 +319,7 @@ export interface HistoryFile {
 export const consoleLabel: Label = 'console';
 
 /** The `answer` of a write whose node ended, or did not reply to the drill. */
-export const nodeIsSilent = 'its node did not answer';
+export const noReplyAnswer = 'its node did not answer';
 
 /** The `step` after which processes lose their state on purpose. */
 export const removalStep = 'the removals are called, each for a key of its own';

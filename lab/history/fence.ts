@@ -1,11 +1,11 @@
 /** Describes accesses that the fence blocked, for race and drill reports. */
-import { enumerated } from '../../core/text/words';
+import { joinWithAnd } from '../../core/text/words';
 
-const mostNamed = 3;
+const maxNamedTargets = 3;
 
 /** Returns e.g. `the application tried to run git, and the fence stopped it`. */
-export function metText(targets: readonly string[]): string {
+export function blockedAccessText(targets: readonly string[]): string {
   const all = [...new Set(targets)];
-  const shown = all.length > mostNamed ? [...all.slice(0, mostNamed), `reach ${all.length - mostNamed} more`] : all;
-  return `the application tried to ${enumerated(shown)}, and the fence stopped it`;
+  const shown = all.length > maxNamedTargets ? [...all.slice(0, maxNamedTargets), `reach ${all.length - maxNamedTargets} more`] : all;
+  return `the application tried to ${joinWithAnd(shown)}, and the fence stopped it`;
 }

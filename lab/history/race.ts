@@ -79,7 +79,7 @@ export interface Step {
   /** Innermost first. */
   readonly stack: readonly Frame[];
   /** If the step loads an argument of the call: where the called function first uses each field of it, in order. */
-  readonly uses?: readonly Use[];
+  readonly uses?: readonly ArgumentUse[];
   /** If the step loads an argument: its index. */
   readonly argument?: number;
   /**
@@ -88,7 +88,7 @@ export interface Step {
   readonly source?: string;
 }
 
-export interface Use {
+export interface ArgumentUse {
   /** `null` for the argument as a whole. */
   readonly field: string | null;
   /** Innermost first, up to the called function. */
@@ -100,7 +100,7 @@ export type Rows = Readonly<Record<string, readonly Readonly<Record<string, stri
 export type NodeCount = 1 | 2;
 
 /** A session advisory lock that a connection still holds although it is back in its pool. */
-export interface LeftLock {
+export interface LeakedLock {
   readonly side: Side;
   /** Where the call took it. */
   readonly stack: readonly Frame[];
@@ -116,7 +116,7 @@ export interface Run {
   readonly diedAfter?: number;
   /** For a serial run, marks the calls that are a worker's `perform/1`, and whether the job has another attempt left. */
   readonly jobs?: Readonly<Partial<Record<Side, 'retried' | 'last'>>>;
-  readonly leftLocks?: readonly LeftLock[];
+  readonly leftLocks?: readonly LeakedLock[];
   /** Whether the run followed the requested schedule prefix. */
   readonly followed: boolean;
   readonly answers: Readonly<Partial<Record<Side, Answer>>>;

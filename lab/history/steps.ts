@@ -19,7 +19,7 @@ export interface Store {
   readonly configured?: Place | null;
 }
 
-export interface Touch {
+export interface StoreAccess {
   /** The name of a store. `null` is the database, a mock or another service. */
   readonly store: string | null;
   /** A `miss` is a read that found nothing. */
@@ -50,7 +50,7 @@ export interface Step {
   readonly file?: string | null;
   /** For an `event` step, the index of the step that opened its socket. */
   readonly socket?: number | null;
-  readonly touches: readonly Touch[];
+  readonly touches: readonly StoreAccess[];
 }
 
 export interface Test extends Place {
@@ -75,7 +75,7 @@ export interface Placement {
 }
 
 /** A read that was made again after a write: on `a`, on `b`, and on `a` once more. */
-export interface Repeat {
+export interface RepeatedRead {
   readonly read: number;
   readonly after: number;
   readonly answers: readonly [string, string, string];
@@ -87,7 +87,7 @@ export interface TestRun {
   readonly test: Test;
   readonly steps: readonly Step[];
   readonly failure?: { readonly message: string; readonly line?: number | null } | null;
-  readonly repeats: readonly Repeat[];
+  readonly repeats: readonly RepeatedRead[];
   /** Why the run proves nothing, such as the exit of the application. */
   readonly spoiled?: string | null;
 }

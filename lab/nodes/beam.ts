@@ -3,21 +3,21 @@ import { inflateSync } from 'node:zlib';
 
 export type Chunks = ReadonlyMap<string, Buffer>;
 
-const padded = (size: number) => Math.ceil(size / 4) * 4;
+const alignToFourBytes = (size: number) => Math.ceil(size / 4) * 4;
 
 export function chunksOf(beam: Buffer): Chunks {
   const chunks = new Map<string, Buffer>();
   for (let at = 12; at < beam.length; ) {
     const size = beam.readUInt32BE(at + 4);
     chunks.set(beam.toString('latin1', at, at + 4), beam.subarray(at + 8, at + 8 + size));
-    at += 8 + padded(size);
+    at += 8 + alignToFourBytes(size);
   }
   return chunks;
 }
 
 export function beamOf(chunks: Chunks): Buffer {
   const framed = (name: string, content: Buffer) => {
-    const frame = Buffer.alloc(8 + padded(content.length));
+    const frame = Buffer.alloc(8 + alignToFourBytes(content.length));
     frame.write(name, 'latin1');
     frame.writeUInt32BE(content.length, 4);
     content.copy(frame, 8);

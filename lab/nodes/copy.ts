@@ -1,13 +1,13 @@
 /** Copies listed files under a root directory. Uses async I/O, because the main thread runs the network relays of a drill. */
 import { constants } from 'node:fs';
 import { copyFile, mkdir, symlink, utimes } from 'node:fs/promises';
-import { type Entry, unreadable } from './listing';
-import { outOf } from './paths';
+import { type Entry, fallbackIfUnreadable } from './listing';
+import { stripTreePrefix } from './paths';
 
 /** The size of libuv's thread pool. */
-const parallel = 4;
+const maxParallelCopies = 4;
 
-export interface Trees {
+export interface CopyOptions {
   /** The path prefix to copy from. Empty to copy the user's own files. */
   readonly from: string;
   readonly to: string;
@@ -15,11 +15,12 @@ export interface Trees {
 }
 
 /** `entries` are keyed by the user's real paths. Every symlink is retargeted into `to`, so that no write escapes the copy. */
-export async function copyEntries(entries: Iterable<readonly [string, Entry]>, { from, to, signal }: Trees): Promise<void> {
+export async function copyEntries(entries: Iterable<readonly [string, Entry]>, { from, to, signal }: CopyOptions): Promise<void> {
   const pending: (() => Promise<void>)[] = [];
   for (const [file, entry] of entries) {
     if (entry.kind === 'directory') await mkdir(to + file, { recursive: true });
-    else if (entry.kind === 'link') pending.push(() => symlink(to + (from ? outOf(from, entry.target) : entry.target), to + file));
+    else if (entry.kind === 'link')
+      pending.push(() => symlink(to + (from ? stripTreePrefix(from, entry.target) : entry.target), to + file));
     else
       pending.push(async () => {
         await copyFile(entry.source ?? from + file, to + file, constants.COPYFILE_FICLONE);
@@ -27,9 +28,9 @@ export async function copyEntries(entries: Iterable<readonly [string, Entry]>, {
       });
   }
   const work = async () => {
-    for (let next = pending.pop(); next && !signal.aborted; next = pending.pop()) await next().catch(unreadable(undefined));
+    for (let next = pending.pop(); next && !signal.aborted; next = pending.pop()) await next().catch(fallbackIfUnreadable(undefined));
   };
-  const failed = (await Promise.allSettled(Array.from({ length: parallel }, work))).find(({ status }) => status === 'rejected');
+  const failed = (await Promise.allSettled(Array.from({ length: maxParallelCopies }, work))).find(({ status }) => status === 'rejected');
   signal.throwIfAborted();
   if (failed?.status === 'rejected') throw failed.reason;
 }

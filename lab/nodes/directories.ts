@@ -30,12 +30,12 @@ function linkTarget(link: string): string | undefined {
 }
 
 /** Identifies the host and pid namespace. A pid is meaningful only within them, and containers can share directories. */
-const machine = () => digest(hostname(), linkTarget('/proc/self/ns/pid') ?? '').slice(0, 8);
-const owner = () => `${machine()}-${process.pid}`;
+const machineId = () => digest(hostname(), linkTarget('/proc/self/ns/pid') ?? '').slice(0, 8);
+const ownerId = () => `${machineId()}-${process.pid}`;
 
 function isDead(name: string): boolean {
   const [host, pid] = name.split('-');
-  if (host !== machine()) return false;
+  if (host !== machineId()) return false;
   try {
     process.kill(Number(pid), 0);
     return false;
@@ -44,7 +44,7 @@ function isDead(name: string): boolean {
   }
 }
 
-const prefix = 'netsplit-run-';
+const runDirectoryPrefix = 'netsplit-run-';
 /**
  * The age at which to remove a run directory from another hostname, whose owner cannot be checked. A laptop's hostname often changes with
  * the network.
@@ -55,18 +55,18 @@ const abandonedAfterMs = 24 * 3600 * 1000;
 export function createRunDirectory(parent: string): string {
   mkdirSync(parent, { recursive: true, mode: 0o700 });
   for (const name of entriesOf(parent)) {
-    if (!name.startsWith(prefix)) continue;
+    if (!name.startsWith(runDirectoryPrefix)) continue;
     const directory = path.join(parent, name);
     const stat = lstatSync(directory, { throwIfNoEntry: false });
     if (!stat || stat.uid !== process.getuid?.()) continue;
-    const isAbandoned = !name.startsWith(prefix + machine()) && Date.now() - stat.mtimeMs > abandonedAfterMs;
-    if (isAbandoned || isDead(name.slice(prefix.length))) remove(directory);
+    const isAbandoned = !name.startsWith(runDirectoryPrefix + machineId()) && Date.now() - stat.mtimeMs > abandonedAfterMs;
+    if (isAbandoned || isDead(name.slice(runDirectoryPrefix.length))) remove(directory);
   }
-  return realpathSync(mkdtempSync(path.join(parent, `${prefix}${owner()}-`)));
+  return realpathSync(mkdtempSync(path.join(parent, `${runDirectoryPrefix}${ownerId()}-`)));
 }
 
 /** Hashes the boot id and the start time of a process, to detect pid reuse. Returns `undefined` outside Linux or if the process is gone. */
-function startOf(pid: number): string | undefined {
+function processStartToken(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     // The fields after the program's name, which may have spaces.
@@ -80,16 +80,16 @@ function startOf(pid: number): string | undefined {
 function isHeld(holder: string, sinceMs: number): boolean {
   const [host, pid, start] = holder.split('-');
   // Treat a lock from another machine or container as stale: it cannot be checked, and a restored CI cache may contain one.
-  if (host !== machine() || isDead(holder)) return false;
-  const present = start === undefined ? undefined : startOf(Number(pid));
+  if (host !== machineId() || isDead(holder)) return false;
+  const present = start === undefined ? undefined : processStartToken(Number(pid));
   return present === undefined ? sinceMs > Date.now() - (uptime() + 1) * 1000 : present === start;
 }
 
 /** Takes the lock `file` unless a live run holds it. Removing the file releases it. */
 export function tryLock(file: string): boolean {
-  const start = startOf(process.pid);
+  const start = processStartToken(process.pid);
   try {
-    symlinkSync(start === undefined ? owner() : `${owner()}-${start}`, file);
+    symlinkSync(start === undefined ? ownerId() : `${ownerId()}-${start}`, file);
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;

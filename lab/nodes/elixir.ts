@@ -4,7 +4,7 @@ import path from 'node:path';
 import { excerpt, LabError } from '../error';
 import type { Environment } from './child';
 import { digest } from './directories';
-import { resolved } from './paths';
+import { resolveSymlinks } from './paths';
 import type { Run } from './run';
 
 export interface Elixir {
@@ -16,39 +16,41 @@ export interface Elixir {
   readonly libraries: string;
 }
 
-const probe = String.raw`IO.puts(Enum.join(["\nnetsplit", System.version(), System.otp_release(), :code.root_dir(), :code.lib_dir(:elixir)], "\t"))`;
-const required = 'Elixir 1.14 or later on Erlang/OTP 25 or later';
+const versionProbeScript = String.raw`IO.puts(Enum.join(["\nnetsplit", System.version(), System.otp_release(), :code.root_dir(), :code.lib_dir(:elixir)], "\t"))`;
+const requiredVersionsText = 'Elixir 1.14 or later on Erlang/OTP 25 or later';
 
 /** Detection starts a VM, so the result is cached, but only if the PATH leads to the real executables rather than to shims. */
 export async function findElixir(run: Run, root: string): Promise<Elixir> {
-  const programs = ['elixir', 'erl'].map((name) => onPath(name, run.env, root));
+  const programs = ['elixir', 'erl'].map((name) => findOnPath(name, run.env, root));
   const file = path.join(run.cache, 'elixirs', `${digest(JSON.stringify(programs))}.json`);
-  const kept = readKept(file, run.env);
+  const kept = readCachedElixir(file, run.env);
   if (kept) return kept;
-  const found = await ask(run, root);
-  const isDirect = programsOf(found).every((program, index) => resolved(program) === programs[index]);
-  if (isDirect) keep(file, found, run.env);
+  const found = await probeElixir(run, root);
+  const isDirect = programsOf(found).every((program, index) => resolveSymlinks(program) === programs[index]);
+  if (isDirect) cacheElixir(file, found, run.env);
   return found;
 }
 
 /** Runs in the project's directory, where a version manager selects the project's Elixir. */
-async function ask(run: Run, root: string): Promise<Elixir> {
-  const { status, output } = await run.execute({ program: 'elixir', args: ['-e', probe], cwd: root, env: run.env });
+async function probeElixir(run: Run, root: string): Promise<Elixir> {
+  const { status, output } = await run.execute({ program: 'elixir', args: ['-e', versionProbeScript], cwd: root, env: run.env });
   const [, elixir, otp, erlang, library] = /^netsplit\t(.*)\t(.*)\t(.*)\t(.*)$/m.exec(output) ?? [];
   if (!elixir || !otp || !erlang || !library) {
     const cause = status === 127 ? '`elixir` or `erl` is not on the PATH' : '`elixir` does not start';
-    throw new LabError(`${cause}. Install ${required}: https://elixir-lang.org/install.html${status === 127 ? '' : excerpt(output)}`);
+    throw new LabError(
+      `${cause}. Install ${requiredVersionsText}: https://elixir-lang.org/install.html${status === 127 ? '' : excerpt(output)}`,
+    );
   }
   const [major = 0, minor = 0] = elixir.split('.').map(Number);
   if ((major === 1 && minor < 14) || Number(otp) < 25)
-    throw new LabError(`Elixir ${elixir} on Erlang/OTP ${otp} is too old. Put ${required} on the PATH.`);
+    throw new LabError(`Elixir ${elixir} on Erlang/OTP ${otp} is too old. Put ${requiredVersionsText} on the PATH.`);
   return { elixir, otp, erl: path.join(erlang, 'bin/erl'), libraries: path.resolve(library, '..') };
 }
 
 const programsOf = ({ libraries, erl }: Elixir) => [path.resolve(libraries, '../bin/elixir'), erl];
 
 /** The real path of the program that a shell in `cwd` runs. */
-function onPath(name: string, env: Environment, cwd: string): string | undefined {
+function findOnPath(name: string, env: Environment, cwd: string): string | undefined {
   for (const directory of env.PATH?.split(path.delimiter) ?? []) {
     try {
       const file = path.resolve(cwd, directory, name);
@@ -71,7 +73,7 @@ function stampOf(found: Elixir, env: Environment): string {
   return digest(JSON.stringify([found, files.map((file) => statSync(file).ctimeMs), variables.sort()]));
 }
 
-function readKept(file: string, env: Environment): Elixir | undefined {
+function readCachedElixir(file: string, env: Environment): Elixir | undefined {
   try {
     const { stamp, found }: { stamp: string; found: Elixir } = JSON.parse(readFileSync(file, 'utf8'));
     return stamp === stampOf(found, env) ? found : undefined;
@@ -80,7 +82,7 @@ function readKept(file: string, env: Environment): Elixir | undefined {
   }
 }
 
-function keep(file: string, found: Elixir, env: Environment): void {
+function cacheElixir(file: string, found: Elixir, env: Environment): void {
   try {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
     writeFileSync(file, JSON.stringify({ stamp: stampOf(found, env), found }));

@@ -3,7 +3,7 @@
  * this in each node.
  */
 import path from 'node:path';
-import { metText } from '../history/fence';
+import { blockedAccessText } from '../history/fence';
 import type { Project } from './project';
 import { event, request } from './protocol';
 import type { Run } from './run';
@@ -11,25 +11,25 @@ import type { Vm } from './vm';
 import type { WorkingCopy } from './working-copy';
 
 /** How many times a boot accessed each target before the fence closed. A target is text such as `connect to 127.0.0.1:6379`. */
-type Needs = ReadonlyMap<string, number>;
+type BootAccessCounts = ReadonlyMap<string, number>;
 
 interface Settings {
   readonly writable: readonly string[];
   readonly journal: string;
   /** The accesses that later boots may repeat. `null` while the fence is still open. */
-  readonly needs: Needs | null;
+  readonly needs: BootAccessCounts | null;
   readonly passed: readonly string[];
   readonly isMadeUp: boolean;
 }
 
 const install = request<Settings, null>('Netsplit.Fence', 'install');
-const close = request<{ needs: Needs }, null>('Netsplit.Fence', 'close');
-const needed = event<{ target: string; count: number }>('fence_needed');
-const passed = event<string>('fence_passed');
-const met = event<{ target: string; isBoot: boolean }>('fence_met');
+const close = request<{ needs: BootAccessCounts }, null>('Netsplit.Fence', 'close');
+const bootAccessEvent = event<{ target: string; count: number }>('fence_needed');
+const accessAllowedEvent = event<string>('fence_passed');
+const accessBlockedEvent = event<{ target: string; isBoot: boolean }>('fence_met');
 
 /** How long the fence stays open after startup, because client libraries connect after the application has started. */
-export const plainBootTailMs = 500;
+export const bootGracePeriodMs = 500;
 
 export class Fence {
   /** Called for each access that the fence blocks. `isBoot` means that the boot caused it rather than a call. */
@@ -56,10 +56,10 @@ export class Fence {
 
   /** Installs the fence in a VM. Call it before the VM loads the configuration. */
   async enclose(run: Run, project: Project, label: string, vm: Vm, copy: Pick<WorkingCopy, 'home' | 'temporary' | 'tree'>): Promise<void> {
-    vm.on(needed, ({ target, count }) => this.#needs.set(target, Math.max(count, this.#needs.get(target) ?? 0)));
-    vm.on(passed, (target) => this.passes.add(target));
-    vm.on(met, ({ target, isBoot }) => {
-      if (isBoot) run.notice(`At a boot ${metText([target])}.`);
+    vm.on(bootAccessEvent, ({ target, count }) => this.#needs.set(target, Math.max(count, this.#needs.get(target) ?? 0)));
+    vm.on(accessAllowedEvent, (target) => this.passes.add(target));
+    vm.on(accessBlockedEvent, ({ target, isBoot }) => {
+      if (isBoot) run.notice(`At a boot ${blockedAccessText([target])}.`);
       if (!this.#isClosed) this.#refusedAtBoot.add(target);
       this.onMet(label, target, isBoot || this.#refusedAtBoot.has(target));
     });

@@ -4,11 +4,11 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { isWithin } from '../../host/paths';
 import type { Environment } from './child';
-import { large } from './listing';
+import { copySizeLimits } from './listing';
 import type { Mirror } from './mirror';
-import { resolved } from './paths';
+import { resolveSymlinks } from './paths';
 import { encodeTerm } from './protocol';
-import { withoutRepository } from './repository';
+import { unsetGitEnv } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 
@@ -36,7 +36,7 @@ export function foreignDirectories({ env, cache, directory }: Run, { erl, librar
   const home = env.HOME ?? homedir();
   const tools = [env.MIX_HOME ?? path.join(home, '.mix'), env.HEX_HOME ?? path.join(home, '.hex'), env.MIX_ARCHIVES, env.TMPDIR];
   return [cache, directory, path.resolve(erl, '../..'), libraries, ...tools].flatMap((each) =>
-    each ? [resolved(path.resolve(each))] : [],
+    each ? [resolveSymlinks(path.resolve(each))] : [],
   );
 }
 
@@ -46,15 +46,15 @@ export function layoutOf(mirror: Mirror, root: string, build: string, repository
   const roots = [...listing.roots, ...(git && existsSync(tree + git) ? [git] : [])];
   const real = foreign.filter((directory) => !roots.some((each) => isWithin(directory, each)));
   // Skip a repository that contains the home directory, such as one for dotfiles: it is not the project's.
-  const guarded = [...roots, ...(repository && !isWithin(repository, resolved(homedir())) ? [repository] : [])];
-  return { mirror: tree, directory: root, roots, guarded, lazy: [build, sources.deps, resolved(sources.deps)], real };
+  const guarded = [...roots, ...(repository && !isWithin(repository, resolveSymlinks(homedir())) ? [repository] : [])];
+  return { mirror: tree, directory: root, roots, guarded, lazy: [build, sources.deps, resolveSymlinks(sources.deps)], real };
 }
 
 /** Returns the environment variables for a VM that runs in `tree`, which is the mirror or a node's copy. */
 export function variablesOf(layout: Layout, tree: string): Environment {
   const lazy = tree === layout.mirror ? [] : layout.lazy;
   return {
-    ...withoutRepository,
-    NETSPLIT_FILES: encodeTerm({ ...layout, lazy, tree, large }).toString('base64'),
+    ...unsetGitEnv,
+    NETSPLIT_FILES: encodeTerm({ ...layout, lazy, tree, large: copySizeLimits }).toString('base64'),
   };
 }

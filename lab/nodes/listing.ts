@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { createMatcher, ignoreFileMatcher, type Matcher } from '../../core/text/globs';
-import { isWithin, upwards } from '../../host/paths';
+import { isWithin, selfAndAncestors } from '../../host/paths';
 
 export type Entry =
   | { readonly kind: 'directory' }
@@ -34,49 +34,53 @@ export interface Selection {
 }
 
 /** Ignored content above either limit is not copied, because every node would get a copy. */
-export const large = { files: 1000, bytes: 20e6 } as const;
+export const copySizeLimits = { files: 1000, bytes: 20e6 } as const;
 
-const toolOutput = /^(?:_build|\.git|\.elixir_ls|\.expert|\.lexical|Mnesia\..*|netsplit-run-.*)$/;
+const toolOutputPattern = /^(?:_build|\.git|\.elixir_ls|\.expert|\.lexical|Mnesia\..*|netsplit-run-.*)$/;
 
-interface Rules {
+interface IgnoreRules {
   readonly directory: string;
   readonly matches: Matcher;
 }
 
 /** Patterns that many users have in their global gitignore. */
-const usualRules: Rules = { directory: '/', matches: createMatcher(['node_modules/', '.venv/', '.direnv/', '.devenv/', '.jj/']) };
+const defaultIgnoreRules: IgnoreRules = {
+  directory: '/',
+  matches: createMatcher(['node_modules/', '.venv/', '.direnv/', '.devenv/', '.jj/']),
+};
 
 export async function listFiles(selection: Selection): Promise<Listing> {
   const entries = new Map<string, Entry>();
   const leftOut = new Set<string>();
   const roots = [...new Set(selection.roots)];
 
-  async function addDirectory(directory: string, inherited: readonly Rules[] | 'whole'): Promise<void> {
+  async function addDirectory(directory: string, inherited: readonly IgnoreRules[] | 'whole'): Promise<void> {
     selection.signal.throwIfAborted();
-    const all = await readdir(directory, { withFileTypes: true }).catch(unreadable([]));
+    const all = await readdir(directory, { withFileTypes: true }).catch(fallbackIfUnreadable([]));
     const has = (name: string) => all.some((each) => each.name === name);
     const isWhole = inherited === 'whole' || selection.isWhole(directory);
     const rules = isWhole ? 'whole' : [...(has('.gitignore') ? rulesIn(directory, '.gitignore') : []), ...inherited];
     // Skip `deps` directories: the one that the project uses is listed as its own root.
-    const isOfTool = (child: Dirent) => toolOutput.test(child.name) || (child.name === 'deps' && child.isDirectory() && has('mix.exs'));
+    const isOfTool = (child: Dirent) =>
+      toolOutputPattern.test(child.name) || (child.name === 'deps' && child.isDirectory() && has('mix.exs'));
     const children = all.filter((child) => !selection.skipped.includes(path.join(directory, child.name)) && (isWhole || !isOfTool(child)));
     const optional: Dirent[] = [];
     for (const [index, child] of children.entries()) {
-      await pause(index);
+      await yieldPeriodically(index);
       const file = path.join(directory, child.name);
       if (rules !== 'whole' && isIgnored(file, child.isDirectory(), rules) && !selection.isWhole(file)) optional.push(child);
     }
-    const { dropped, named } = heavyAmong(directory, optional);
+    const { dropped, named } = childrenToOmit(directory, optional);
     for (const file of named) leftOut.add(file);
     for (const [index, child] of children.entries()) {
-      await pause(index);
+      await yieldPeriodically(index);
       const file = path.join(directory, child.name);
       if (!dropped.has(child)) await add(file, rules);
       else if (child.isDirectory() && named.includes(file)) entries.set(file, { kind: 'directory' });
     }
   }
 
-  async function add(file: string, rules: readonly Rules[] | 'whole'): Promise<void> {
+  async function add(file: string, rules: readonly IgnoreRules[] | 'whole'): Promise<void> {
     const stat = attempt(() => lstatSync(file));
     if (stat?.isFile()) entries.set(file, { kind: 'file', size: stat.size, mtimeMs: stat.mtimeMs });
     else if (stat?.isSymbolicLink()) addLink(file);
@@ -99,9 +103,9 @@ export async function listFiles(selection: Selection): Promise<Listing> {
   }
 
   for (const root of roots) {
-    for (const directory of upwards(root).slice(1).reverse()) entries.set(directory, { kind: 'directory' });
+    for (const directory of selfAndAncestors(root).slice(1).reverse()) entries.set(directory, { kind: 'directory' });
     // A symlink's target is not part of the repository, so omit it if it is large, like an ignored directory.
-    const isHeavy = linked.includes(root) && !selection.isWhole(root) && isLarge(weigh(root));
+    const isHeavy = linked.includes(root) && !selection.isWhole(root) && isLarge(measureDiskUsage(root));
     if (isHeavy) leftOut.add(root);
     if (!isHeavy) await add(root, rulesAbove(root));
     else if (statSync(root).isDirectory()) entries.set(root, { kind: 'directory' });
@@ -110,13 +114,13 @@ export async function listFiles(selection: Selection): Promise<Listing> {
 }
 
 /** Yields every 500 items, because another cluster's network relay may be waiting for this thread. */
-const pause = (index: number): Promise<void> | undefined => (index % 500 === 499 ? setImmediate() : undefined);
+const yieldPeriodically = (index: number): Promise<void> | undefined => (index % 500 === 499 ? setImmediate() : undefined);
 
 /**
  * Returns a `catch` handler that gives `otherwise` for a missing or unreadable file, such as a container's volume. The application could
  * not read it either.
  */
-export function unreadable<T>(otherwise: T): (error: unknown) => T {
+export function fallbackIfUnreadable<T>(otherwise: T): (error: unknown) => T {
   return (error) => {
     if (['EACCES', 'EPERM', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) return otherwise;
     throw error;
@@ -131,21 +135,21 @@ function attempt<T>(read: () => T): T | undefined {
   }
 }
 
-function rulesIn(directory: string, file: string): readonly Rules[] {
+function rulesIn(directory: string, file: string): readonly IgnoreRules[] {
   const text = attempt(() => readFileSync(path.join(directory, file), 'utf8'));
   return text === undefined ? [] : [{ directory, matches: ignoreFileMatcher(text) }];
 }
 
 /** Returns the ignore rules that `root` inherits, innermost first. An ignore file that matches `root` itself is dropped. */
-function rulesAbove(root: string): readonly Rules[] {
-  const directories = upwards(root);
+function rulesAbove(root: string): readonly IgnoreRules[] {
+  const directories = selfAndAncestors(root);
   const top = directories.findIndex((directory) => existsSync(path.join(directory, '.git')));
   const files = directories.slice(1, top + 1).flatMap((directory) => rulesIn(directory, '.gitignore'));
-  const all = [...files, ...rulesIn(directories[top] ?? root, '.git/info/exclude'), usualRules];
+  const all = [...files, ...rulesIn(directories[top] ?? root, '.git/info/exclude'), defaultIgnoreRules];
   return all.filter((rules) => !isIgnored(root, true, [rules]));
 }
 
-function isIgnored(file: string, isDirectory: boolean, rules: readonly Rules[]): boolean {
+function isIgnored(file: string, isDirectory: boolean, rules: readonly IgnoreRules[]): boolean {
   for (const { directory, matches } of rules) {
     const relative = file.slice(directory === '/' ? 1 : directory.length + 1);
     const verdict = relative === '' ? undefined : matches(isDirectory ? `${relative}/` : relative);
@@ -154,21 +158,21 @@ function isIgnored(file: string, isDirectory: boolean, rules: readonly Rules[]):
   return false;
 }
 
-interface Weight {
+interface DiskUsage {
   files: number;
   bytes: number;
 }
 
-const isLarge = ({ files, bytes }: Weight): boolean => files > large.files || bytes > large.bytes;
+const isLarge = ({ files, bytes }: DiskUsage): boolean => files > copySizeLimits.files || bytes > copySizeLimits.bytes;
 
 /** Adds the file count and size of `file` to `weight`, recursively. Stops early once a limit is exceeded. */
-function weigh(file: string, weight: Weight = { files: 0, bytes: 0 }): Weight {
+function measureDiskUsage(file: string, weight: DiskUsage = { files: 0, bytes: 0 }): DiskUsage {
   const stat = attempt(() => lstatSync(file));
   weight.files++;
   weight.bytes += stat?.isFile() ? stat.size : 0;
   for (const name of (stat?.isDirectory() && attempt(() => readdirSync(file))) || []) {
     if (isLarge(weight)) break;
-    weigh(path.join(file, name), weight);
+    measureDiskUsage(path.join(file, name), weight);
   }
   return weight;
 }
@@ -177,12 +181,12 @@ function weigh(file: string, weight: Weight = { files: 0, bytes: 0 }): Weight {
  * Chooses which ignored children to omit: the individually large ones (`.venv` but not `.env`), or all if the small ones are large in total
  * (`uploads/*`).
  */
-function heavyAmong(directory: string, ignored: readonly Dirent[]): { dropped: ReadonlySet<Dirent>; named: readonly string[] } {
+function childrenToOmit(directory: string, ignored: readonly Dirent[]): { dropped: ReadonlySet<Dirent>; named: readonly string[] } {
   const all = { dropped: new Set(ignored), named: [directory] };
-  if (ignored.length > large.files) return all;
-  const weighed = ignored.map((child) => ({ child, ...weigh(path.join(directory, child.name)) }));
+  if (ignored.length > copySizeLimits.files) return all;
+  const weighed = ignored.map((child) => ({ child, ...measureDiskUsage(path.join(directory, child.name)) }));
   const [heavy, light] = [weighed.filter(isLarge), weighed.filter((each) => !isLarge(each))];
-  const sum = (key: keyof Weight) => light.reduce((total, each) => total + each[key], 0);
+  const sum = (key: keyof DiskUsage) => light.reduce((total, each) => total + each[key], 0);
   // Ignored files next to `mix.exs` are unrelated to each other, so their total size does not count.
   if (isLarge({ files: sum('files'), bytes: sum('bytes') }) && !existsSync(path.join(directory, 'mix.exs'))) return all;
   return { dropped: new Set(heavy.map(({ child }) => child)), named: heavy.map(({ child }) => path.join(directory, child.name)) };

@@ -8,8 +8,8 @@ import { isWithin } from '../../host/paths';
 import { copyEntries } from './copy';
 import { digest, entriesOf, remove } from './directories';
 import { type Entry, type Listing, listFiles } from './listing';
-import { type Overlay, overlaid } from './overlay';
-import { outOf, resolved } from './paths';
+import { applyOverlay, type Overlay } from './overlay';
+import { resolveSymlinks, stripTreePrefix } from './paths';
 
 /** The locations of a project's dependencies, as the user's real paths. */
 export interface Sources {
@@ -81,11 +81,12 @@ export class Mirror {
    * Returns the sources to pass to `update`, or `undefined` if they are unchanged. Omits path dependencies that were already copied as part
    * of another root.
    */
-  lacks({ deps, paths }: Sources): Sources | undefined {
+  changedSources({ deps, paths }: Sources): Sources | undefined {
     const { roots, leftOut } = this.#listing;
-    const holds = (directories: readonly string[], file: string) => directories.some((directory) => isWithin(directory, resolved(file)));
+    const holds = (directories: readonly string[], file: string) =>
+      directories.some((directory) => isWithin(directory, resolveSymlinks(file)));
     const apart = paths.filter(
-      (file) => this.sources.paths.includes(file) || !holds([...roots, resolved(deps)], file) || holds(leftOut, file),
+      (file) => this.sources.paths.includes(file) || !holds([...roots, resolveSymlinks(deps)], file) || holds(leftOut, file),
     );
     return deps === this.sources.deps && apart.join() === this.sources.paths.join() ? undefined : { deps, paths: apart };
   }
@@ -95,17 +96,17 @@ export class Mirror {
     const { root, whole, skipped, overlay, signal } = this.options;
     const state = this.#state;
     state.sources = sources;
-    const roots = [root, sources.deps, ...sources.paths, ...whole].map(resolved);
-    const complete = [sources.deps, ...whole].map(resolved);
+    const roots = [root, sources.deps, ...sources.paths, ...whole].map(resolveSymlinks);
+    const complete = [sources.deps, ...whole].map(resolveSymlinks);
     const isWhole = (directory: string) => complete.includes(directory);
     const listing = await listFiles({ roots, isWhole, skipped, followsLinks: true, signal });
-    this.#listing = overlay ? overlaid(listing, overlay) : listing;
+    this.#listing = overlay ? applyOverlay(listing, overlay) : listing;
     for (const file of this.#extras()) if (!state.products.includes(file)) remove(this.tree + file);
 
     const stale = [...this.#listing.entries].filter(([file, entry]) => !this.#isCurrent(file, entry));
     for (const [file] of stale) remove(this.tree + file);
     // Give edited files the current time: one edited while the last run was compiling would look older than its build to Mix.
-    const deps = resolved(sources.deps);
+    const deps = resolveSymlinks(sources.deps);
     const isEdited = (file: string) => file in state.stamps && !isWithin(deps, file);
     const dated = stale.map(
       ([file, entry]) => [file, entry.kind === 'file' && isEdited(file) ? { ...entry, mtimeMs: Date.now() } : entry] as const,
@@ -146,7 +147,7 @@ export class Mirror {
     const inside = (directory: string) => entriesOf(directory).map((name) => path.join(directory, name));
     for (const link of inside(path.join(this.tree + this.options.build, 'lib')).flatMap(inside)) {
       const target = lstatSync(link).isSymbolicLink() ? path.resolve(path.dirname(link), readlinkSync(link)) : link;
-      if (outOf(this.tree, target) !== target) continue;
+      if (stripTreePrefix(this.tree, target) !== target) continue;
       remove(link);
       symlinkSync(this.tree + target, link);
     }
@@ -172,7 +173,7 @@ export class Mirror {
       const file = path.join(directory, name);
       const entry = this.#listing.entries.get(file);
       if (!entry)
-        return isWithin(file, this.options.build) || (name === '.git' && !isWithin(resolved(this.sources.deps), file)) ? [] : [file];
+        return isWithin(file, this.options.build) || (name === '.git' && !isWithin(resolveSymlinks(this.sources.deps), file)) ? [] : [file];
       const isDirectory = lstatSync(this.tree + file).isDirectory();
       if (isDirectory !== (entry.kind === 'directory')) remove(this.tree + file);
       return isDirectory && entry.kind === 'directory' ? this.#extras(file) : [];

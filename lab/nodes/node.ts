@@ -7,11 +7,11 @@ import { configurationError, nodeNamesError, startError, startTimeoutError } fro
 import type { Fence } from './fence';
 import { variablesOf } from './layout';
 import { watchLeftOut } from './notices';
-import { outOf } from './paths';
+import { stripTreePrefix } from './paths';
 import type { Project } from './project';
 import { type Event, type NoArgument, type Request, request } from './protocol';
 import type { Run } from './run';
-import { AgentError, TimeoutError, type Vm, withoutSpinning } from './vm';
+import { AgentError, noBusyWaitFlags, TimeoutError, type Vm } from './vm';
 import { WorkingCopy } from './working-copy';
 
 interface Sources {
@@ -31,13 +31,13 @@ const evaluate = request<{ code: string }, string>('Netsplit.Node', 'eval');
 const listeningPort = request<NoArgument, number>('Netsplit.Cluster', 'port');
 export const introduce = request<{ ports: ReadonlyMap<string, number | null> }, null>('Netsplit.Cluster', 'introduce');
 const connect = request<NoArgument, null>('Netsplit.Cluster', 'connect');
-export const strangers = request<NoArgument, readonly string[]>('Netsplit.Cluster', 'strangers');
-const programs = request<NoArgument, readonly number[]>('Netsplit.Control', 'programs');
+export const listUnknownNodes = request<NoArgument, readonly string[]>('Netsplit.Cluster', 'strangers');
+const listSubprocesses = request<NoArgument, readonly number[]>('Netsplit.Control', 'programs');
 
 export const startTimeoutMs = 60_000;
 
 /** `+P` is low because `Process.list/0` takes time in proportion to the process limit. */
-const emulatorFlags = `+S 2:2 +SDio 2 ${withoutSpinning} +P 32768 +Q 8192 +fnu +Bi -noinput`.split(' ');
+const emulatorFlags = `+S 2:2 +SDio 2 ${noBusyWaitFlags} +P 32768 +Q 8192 +fnu +Bi -noinput`.split(' ');
 const distributionFlags = '-start_epmd false -epmd_module Elixir.Netsplit.Epmd -kernel inet_dist_use_interface {127,0,0,1}'.split(' ');
 
 export interface Identity {
@@ -59,7 +59,7 @@ export async function prepareVm(
 ) {
   const copy = given ?? (await WorkingCopy.create(run, project));
   const { layout, toolchain } = project;
-  const inCopy = (file: string) => copy.tree + outOf(layout.mirror, file);
+  const inCopy = (file: string) => copy.tree + stripTreePrefix(layout.mirror, file);
   const cookieFile = path.join(copy.home, 'cookie');
   if (identity && !existsSync(cookieFile)) writeFileSync(cookieFile, identity.cookie, { mode: 0o400 });
   const naming = identity
@@ -182,7 +182,7 @@ export class LabNode {
     this.#isRunning = true;
     const failure = await this.call(start, {}, startTimeoutMs).catch((error: Error) => error);
     if (failure && !(failure instanceof AgentError || failure instanceof TimeoutError)) throw failure;
-    const names = await this.call(strangers, {});
+    const names = await this.call(listUnknownNodes, {});
     if (names.length > 0) throw nodeNamesError(names);
     if (failure instanceof AgentError) throw startError(failure.withFrames, this.vm.output(), this.label, isAlone, this.mixEnv);
     if (failure) throw startTimeoutError(this.vm.output(), this.label, startTimeoutMs);
@@ -200,7 +200,7 @@ export class LabNode {
   /** Ends the VM from outside, and then the programs that it started. `SIGTERM` stops its applications first, as in a release. */
   async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
     this.#isRunning = false;
-    const groups = await this.call(programs, {}, 5000).catch(() => []);
+    const groups = await this.call(listSubprocesses, {}, 5000).catch(() => []);
     this.vm.signal(signal);
     await this.vm.exited;
     groups.forEach(killGroup);

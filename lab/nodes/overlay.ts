@@ -2,7 +2,7 @@
  * Another version of the project, stored as a diff against the user's files. It uses the same real paths, so its mirror also protects those
  * files.
  */
-import { isWithin, upwards } from '../../host/paths';
+import { isWithin, selfAndAncestors } from '../../host/paths';
 import type { Entry, Listing } from './listing';
 
 export interface Overlay {
@@ -12,11 +12,11 @@ export interface Overlay {
   readonly entries: ReadonlyMap<string, Entry>;
 }
 
-export function overlaid(listing: Listing, overlay: Overlay): Listing {
-  const entries = new Map([...listing.entries].filter(([file]) => !upwards(file).some((each) => overlay.hidden.has(each))));
+export function applyOverlay(listing: Listing, overlay: Overlay): Listing {
+  const entries = new Map([...listing.entries].filter(([file]) => !selfAndAncestors(file).some((each) => overlay.hidden.has(each))));
   for (const [file, entry] of overlay.entries) {
     if (!listing.roots.some((root) => isWithin(root, file))) continue;
-    for (const directory of upwards(file).slice(1).reverse()) entries.set(directory, { kind: 'directory' });
+    for (const directory of selfAndAncestors(file).slice(1).reverse()) entries.set(directory, { kind: 'directory' });
     entries.set(file, entry);
   }
   return { ...listing, entries };

@@ -4,15 +4,15 @@ import path from 'node:path';
 import { isWithin } from '../../host/paths';
 
 /** Strips the `tree` prefix, which gives the user's real path. Returns a path outside the tree unchanged. */
-export function outOf(tree: string, file: string): string {
+export function stripTreePrefix(tree: string, file: string): string {
   return isWithin(tree, file) ? file.slice(tree.length) || '/' : file;
 }
 
 /** Resolves symlinks in the longest prefix of the path that exists. */
-export function resolved(file: string): string {
+export function resolveSymlinks(file: string): string {
   try {
     return realpathSync.native(file);
   } catch {
-    return path.dirname(file) === file ? file : path.join(resolved(path.dirname(file)), path.basename(file));
+    return path.dirname(file) === file ? file : path.join(resolveSymlinks(path.dirname(file)), path.basename(file));
   }
 }

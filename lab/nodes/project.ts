@@ -10,14 +10,14 @@ import { foreignDirectories, type Layout, layoutOf, variablesOf } from './layout
 import { Mirror, type Sources } from './mirror';
 import { noticeCopy, watchLeftOut } from './notices';
 import type { Overlay } from './overlay';
-import { resolved } from './paths';
+import { resolveSymlinks } from './paths';
 import { event, type NoArgument, request } from './protocol';
 import { cloneRepository, repositoryOf } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 import { removeUnusedBuilds } from './unused';
 import { followUserBuild, userBuildOf } from './user-build';
-import { type Vm, withoutSpinning } from './vm';
+import { noBusyWaitFlags, type Vm } from './vm';
 
 export interface Application {
   readonly name: string;
@@ -28,7 +28,7 @@ export interface Application {
 }
 
 /** The project as `Mix.Tasks.Netsplit.Build` reports it. Paths are absolute. */
-interface Description {
+interface BuildDescription {
   /** The user's own applications: the single one or the umbrella's children, plus the path dependencies of a poncho project. */
   readonly applications: readonly Application[];
   /** The `ebin` directories of the dependencies. */
@@ -54,7 +54,7 @@ interface Location {
   readonly toolchain: Toolchain;
 }
 
-export interface Project extends Description, Location {
+export interface Project extends BuildDescription, Location {
   /** Where the agent keeps the modules that it has rewritten. They are keyed by their code, so they stay valid in a new build. */
   readonly cache: string;
   /** The absolute paths given with `--copy`, which are copied in full. */
@@ -68,7 +68,7 @@ export interface Project extends Description, Location {
 }
 
 /** How the build of an old version differs from that of the working tree. */
-export interface Variant {
+export interface BuildVariant {
   readonly commit: string;
   readonly overlay: Overlay;
   /** See `followUserBuild`. */
@@ -83,7 +83,9 @@ export interface Variant {
 type Build = Pick<Project, 'root' | 'mixEnv' | 'toolchain' | 'whole' | 'exclusively'>;
 
 const sourcesFound = event<Sources>('sources');
-const built = event<Omit<Description, 'dependencySources'> & { readonly paths: readonly Application[]; readonly waits: boolean }>('built');
+const buildFinished = event<
+  Omit<BuildDescription, 'dependencySources'> & { readonly paths: readonly Application[]; readonly waits: boolean }
+>('built');
 export const resume = request<NoArgument, null>('Netsplit.Control', 'resume');
 
 export function findProjectRoot(cwd: string): string {
@@ -117,7 +119,7 @@ export function mixEnvOf(env: Environment, fallback: string): string {
 export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }: Location, args: readonly string[]): Command {
   return {
     program: 'elixir',
-    args: ['--erl', withoutSpinning, '-pa', toolchain.agent, '-e', 'Netsplit.Control.mix()', '--', ...args],
+    args: ['--erl', noBusyWaitFlags, '-pa', toolchain.agent, '-e', 'Netsplit.Control.mix()', '--', ...args],
     cwd: root,
     trees: [layout.mirror],
     env: {
@@ -138,7 +140,7 @@ export async function buildProject(
   whole: readonly string[],
   runsTests = false,
 ): Promise<Project> {
-  const home = homeOf(run, { root, mixEnv, toolchain });
+  const home = buildDirectoryOf(run, { root, mixEnv, toolchain });
   removeUnusedBuilds(path.dirname(home), home);
   mkdirSync(home, { recursive: true, mode: 0o700 });
   const onWait = (holder: string) => run.progress(`Waiting for another run that is compiling or testing this project (${holder})`);
@@ -150,16 +152,20 @@ export async function buildProject(
 }
 
 /** The directory of a build in the cache. */
-export function homeOf(run: Run, { root, mixEnv, toolchain }: Pick<Build, 'root' | 'mixEnv' | 'toolchain'>, ...variant: string[]): string {
-  return path.join(resolved(run.cache), 'builds', digest(root, mixEnv, toolchain.elixir, toolchain.otp, ...variant));
+export function buildDirectoryOf(
+  run: Run,
+  { root, mixEnv, toolchain }: Pick<Build, 'root' | 'mixEnv' | 'toolchain'>,
+  ...variant: string[]
+): string {
+  return path.join(resolveSymlinks(run.cache), 'builds', digest(root, mixEnv, toolchain.elixir, toolchain.otp, ...variant));
 }
 
 /** Builds an old version in `home`, which the caller must have locked. */
-export function buildVariant(run: Run, project: Project, home: string, variant: Variant): Promise<Project> {
+export function buildVariant(run: Run, project: Project, home: string, variant: BuildVariant): Promise<Project> {
   return buildIn(run, home, { ...project, exclusively: (work) => work() }, false, variant);
 }
 
-async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean, variant?: Variant): Promise<Project> {
+async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean, variant?: BuildVariant): Promise<Project> {
   const { root, mixEnv, toolchain, whole, exclusively } = wanted;
   writeFileSync(path.join(home, 'project'), root);
   const [build, deps] = [path.join(root, '_build', mixEnv), path.resolve(root, run.env.MIX_DEPS_PATH || 'deps')];
@@ -205,20 +211,20 @@ async function compile(
   location: Location,
   mirror: Mirror,
   flags: readonly string[],
-): Promise<{ needs?: Sources; description?: Description; output: string; waiting?: Vm }> {
+): Promise<{ needs?: Sources; description?: BuildDescription; output: string; waiting?: Vm }> {
   const mix = run.startVm('mix', mixCommand(run, location, ['netsplit.build', ...flags]));
   watchLeftOut(run, location.root, mix);
-  const result: { needs?: Sources; description?: Description; waiting?: Vm } = {};
+  const result: { needs?: Sources; description?: BuildDescription; waiting?: Vm } = {};
   mix.on(sourcesFound, (found) => {
-    const needs = mirror.lacks(found);
+    const needs = mirror.changedSources(found);
     if (!needs) return void mix.call(resume, {}).catch(() => {});
     result.needs = needs;
     void mix.stop();
   });
-  mix.on(built, ({ paths, waits, ...description }) => {
+  mix.on(buildFinished, ({ paths, waits, ...description }) => {
     if (waits) result.waiting = mix;
     const inMirror = (file: string) => mirror.tree + file;
-    const own = paths.filter(({ directory }) => isOwn(directory, location.root));
+    const own = paths.filter(({ directory }) => isOwnPathDependency(directory, location.root));
     result.description = {
       ...description,
       applications: [...own, ...description.applications].map((application) => ({ ...application, ebin: inMirror(application.ebin) })),
@@ -236,7 +242,7 @@ async function compile(
     if (application && application !== announced) run.progress(`Still compiling ${application}`);
     announced = application;
   }, 10_000);
-  const waiting = new Promise((resolve) => mix.on(built, ({ waits }) => waits && resolve(waits)));
+  const waiting = new Promise((resolve) => mix.on(buildFinished, ({ waits }) => waits && resolve(waits)));
   await Promise.race([mix.exited, waiting]).finally(() => clearInterval(reminder));
   run.signal.throwIfAborted();
   return { ...result, output: mix.output() };
@@ -246,7 +252,7 @@ async function compile(
  * Whether a path dependency is the user's own code, as in a poncho project: it is in the same repository, and is neither vendored nor a Hex
  * package.
  */
-function isOwn(directory: string, root: string): boolean {
+function isOwnPathDependency(directory: string, root: string): boolean {
   const [repository, manifest] = [repositoryOf(root), path.join(directory, 'mix.exs')];
   if (repository === undefined || repositoryOf(directory) !== repository || !existsSync(manifest)) return false;
   const isVendored = /(?:^|\/)(?:\w*deps|vendor\w*|third[_-]party)\//.test(path.relative(root, directory));

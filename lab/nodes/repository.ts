@@ -1,20 +1,20 @@
 /** Gives the mirror a git repository, because `mix.exs` and the configuration often run git to get a version. */
 import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { upwards } from '../../host/paths';
+import { selfAndAncestors } from '../../host/paths';
 import { digest, remove } from './directories';
 import type { Mirror } from './mirror';
 import type { Run } from './run';
 
 /** The top directory of the repository that holds `directory`. */
 export function repositoryOf(directory: string): string | undefined {
-  return upwards(directory).find((each) => existsSync(path.join(each, '.git')));
+  return selfAndAncestors(directory).find((each) => existsSync(path.join(each, '.git')));
 }
 
 /** Unsets the variables that git exports to hooks. They would make git in a copy operate on the user's repository. */
-export const withoutRepository = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined, GIT_COMMON_DIR: undefined };
+export const unsetGitEnv = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined, GIT_COMMON_DIR: undefined };
 
-export const withoutHooks = ['-c', 'core.hooksPath=/dev/null'];
+export const noHooksFlags = ['-c', 'core.hooksPath=/dev/null'];
 
 /**
  * Creates a clone in the mirror that shares the user's objects read-only, with HEAD at `commit` if given. If git is missing, the mirror
@@ -22,7 +22,7 @@ export const withoutHooks = ['-c', 'core.hooksPath=/dev/null'];
  */
 export async function cloneRepository(run: Run, mirror: Mirror, top: string, commit?: string): Promise<void> {
   const git = (cwd: string, ...args: string[]) =>
-    run.execute({ program: 'git', args: [...withoutHooks, ...args], cwd, env: { ...run.env, ...withoutRepository } });
+    run.execute({ program: 'git', args: [...noHooksFlags, ...args], cwd, env: { ...run.env, ...unsetGitEnv } });
   const clone = path.join(mirror.tree + top, '.git');
   const { status, output } = await git(top, 'show-ref', '--head', '--heads', '--tags');
   const head = await git(top, 'symbolic-ref', 'HEAD');

@@ -8,10 +8,10 @@ import { packageOf } from '../../core/libraries/functions';
 import type { Environment } from './child';
 import type { Project } from './project';
 
-const absolutePath = /["'](\/(?:tmp|var|data|mnt|srv|opt|dev\/shm)\b[^"'\n]{0,80})/;
-const clientSocket = /:(?:gen_tcp|ssl)\.connect\b/;
+const absolutePathPattern = /["'](\/(?:tmp|var|data|mnt|srv|opt|dev\/shm)\b[^"'\n]{0,80})/;
+const socketConnectPattern = /:(?:gen_tcp|ssl)\.connect\b/;
 /** Replication slots and the oldest open transaction belong to the whole server. */
-const serverWide = /Postgrex\.ReplicationConnection|_replication_slot\(|_snapshot_xmin\(/;
+const serverWideStatePattern = /Postgrex\.ReplicationConnection|_replication_slot\(|_snapshot_xmin\(/;
 
 /**
  * Returns a description of the first shared store found, such as `redix`. `hasScratch` means that each instance has its own PostgreSQL
@@ -23,10 +23,10 @@ export function sharedStoreOf(project: Project, env: Environment, hasScratch: bo
   const location = variablesIn(sources).find(isLocation);
   return (
     packagesOf(project, sources).find(({ service }) => service && !(service === 'postgres' && hasScratch))?.name ??
-    absolutePath.exec(sources)?.[1] ??
+    absolutePathPattern.exec(sources)?.[1] ??
     (location && `the location in ${location}`) ??
-    (serverWide.test(sources) ? 'the replication slots and transaction ids of PostgreSQL' : undefined) ??
-    (clientSocket.test(sources) ? 'the server that the application connects to' : undefined)
+    (serverWideStatePattern.test(sources) ? 'the replication slots and transaction ids of PostgreSQL' : undefined) ??
+    (socketConnectPattern.test(sources) ? 'the server that the application connects to' : undefined)
   );
 }
 
@@ -52,17 +52,17 @@ export function configurationOf({ config, mixEnv }: Project): string {
 export function sourcesOf(project: Project): string {
   const code = project.applications.flatMap(({ directory }) => {
     const lib = path.join(directory, 'lib');
-    const names = read(() => readdirSync(lib, { recursive: true, encoding: 'utf8' }), []);
+    const names = readOrDefault(() => readdirSync(lib, { recursive: true, encoding: 'utf8' }), []);
     return names.filter((name) => name.endsWith('.ex')).map((name) => path.join(lib, name));
   });
   return `${configurationOf(project)}\n${textOf(code)}`;
 }
 
 function textOf(files: readonly string[]): string {
-  return files.map((file) => read(() => readFileSync(file, 'utf8'), '').replace(/^[ \t]*#.*/gm, '')).join('\n');
+  return files.map((file) => readOrDefault(() => readFileSync(file, 'utf8'), '').replace(/^[ \t]*#.*/gm, '')).join('\n');
 }
 
-function read<T>(reader: () => T, otherwise: T): T {
+function readOrDefault<T>(reader: () => T, otherwise: T): T {
   try {
     return reader();
   } catch {

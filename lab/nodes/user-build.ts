@@ -6,7 +6,7 @@ import { copyEntries } from './copy';
 import { entriesOf, remove } from './directories';
 import { listFiles } from './listing';
 import type { Mirror } from './mirror';
-import { resolved } from './paths';
+import { resolveSymlinks } from './paths';
 import type { Run } from './run';
 
 interface Location {
@@ -20,7 +20,7 @@ interface Location {
 const unportableManifest = /\/\.mix\/(?!compile\.(?:elixir|app|fetch|lock))[^/]+$/;
 
 export const userBuildOf = ({ env }: Run, root: string, mixEnv: string): string =>
-  resolved(path.resolve(root, env.MIX_BUILD_PATH ?? path.join(env.MIX_BUILD_ROOT ?? '_build', mixEnv)));
+  resolveSymlinks(path.resolve(root, env.MIX_BUILD_PATH ?? path.join(env.MIX_BUILD_ROOT ?? '_build', mixEnv)));
 
 /**
  * Discards the lab's build of an application whenever the user has deleted or fully rebuilt theirs, which is how users fix staleness that
@@ -47,7 +47,7 @@ export async function followUserBuild(
   const hasNewDependency = applications.some(({ isFetched, hasChanged }) => isFetched && hasChanged);
   for (const { source, target, modules, isFetched, hasChanged } of applications) {
     if (hasChanged || (hasNewDependency && !isFetched)) remove(target);
-    if (!isFetched || modules.length === 0 || existsSync(target) || modules.some((file) => namesDirectory(file, root))) continue;
+    if (!isFetched || modules.length === 0 || existsSync(target) || modules.some((file) => embedsPathUnder(file, root))) continue;
     const { signal } = run;
     const { entries } = await listFiles({ roots: [source], isWhole: () => true, skipped: [], followsLinks: false, signal });
     const portable = [...entries].filter(([file]) => file.startsWith(source) && !unportableManifest.test(file));
@@ -64,7 +64,7 @@ function versionOf(files: readonly string[]): string {
 }
 
 /** Whether a module or an application file has a path below `directory` among its constants, other than that of a source file. */
-function namesDirectory(file: string, directory: string): boolean {
+function embedsPathUnder(file: string, directory: string): boolean {
   try {
     const bytes = readFileSync(file);
     const constants = file.endsWith('.beam') ? constantsOf(chunksOf(bytes)) : bytes;

@@ -32,7 +32,7 @@ type Message =
   | { readonly event: string; readonly data: unknown };
 
 /** `erl` flags that disable busy waiting: an idle scheduler that spins takes CPU from the other VMs. */
-export const withoutSpinning = '+sbwt none +sbwtdcpu none +sbwtdio none';
+export const noBusyWaitFlags = '+sbwt none +sbwtdcpu none +sbwtdio none';
 
 /** Long enough to drop a database. */
 const stopTimeoutMs = 15_000;

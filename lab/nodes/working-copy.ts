@@ -2,11 +2,11 @@
 import { existsSync, type Stats, statSync } from 'node:fs';
 import { lstat, mkdtemp, readdir, rm, rmdir, symlink } from 'node:fs/promises';
 import path from 'node:path';
-import { isWithin, upwards } from '../../host/paths';
+import { isWithin, selfAndAncestors } from '../../host/paths';
 import { copyEntries } from './copy';
 import { entriesOf, remove } from './directories';
 import { type Entry, listFiles } from './listing';
-import { outOf } from './paths';
+import { stripTreePrefix } from './paths';
 import type { Project } from './project';
 import type { Run } from './run';
 
@@ -37,7 +37,7 @@ export class WorkingCopy {
   /** Symlinks each `ebin` to the lab's build. These are the only links that point outside the copy. */
   async #linkModules(): Promise<void> {
     for (const { ebin } of this.project.applications) {
-      const link = this.tree + outOf(this.project.layout.mirror, ebin);
+      const link = this.tree + stripTreePrefix(this.project.layout.mirror, ebin);
       await symlink(ebin, link);
       await this.#note(path.dirname(link));
     }
@@ -51,12 +51,12 @@ export class WorkingCopy {
     if (project === this.project) return;
     const { layout, applications } = this.project;
     const { signal } = run;
-    for (const { ebin } of applications) await rm(this.tree + outOf(layout.mirror, ebin));
+    for (const { ebin } of applications) await rm(this.tree + stripTreePrefix(layout.mirror, ebin));
     const wanted = await entriesFor(run, project);
     const listing = await listFiles({ roots: [this.tree], isWhole: () => true, skipped: [], followsLinks: false, signal });
     for (const file of this.#entries.keys()) if (file !== '/' && !listing.entries.has(this.tree + file)) this.#touched.add(file);
     for (const [copy, entry] of [...listing.entries].filter(([each]) => isWithin(this.tree, each)).reverse()) {
-      const file = outOf(this.tree, copy);
+      const file = stripTreePrefix(this.tree, copy);
       if (entry.kind === 'directory') {
         if (this.#entries.has(file) && wanted.get(file)?.kind !== 'directory')
           await rmdir(copy).catch(() => wanted.has(file) && this.#touched.add(file));
@@ -124,16 +124,18 @@ async function entriesFor({ signal }: Run, { layout, whole, applications }: Proj
   const roots = layout.roots.filter((root) => !lazy.some((directory) => isWithin(directory, root)));
   const listing = await listFiles({
     roots: roots.map((root) => mirror + root),
-    isWhole: (directory) => /\/(?:priv|\.git)$/.test(directory) || whole.includes(outOf(mirror, directory)),
+    isWhole: (directory) => /\/(?:priv|\.git)$/.test(directory) || whole.includes(stripTreePrefix(mirror, directory)),
     skipped: lazy.map((directory) => mirror + directory),
     followsLinks: false,
     signal,
   });
-  const entries = new Map([...listing.entries].flatMap(([file, entry]) => (isWithin(mirror, file) ? [[outOf(mirror, file), entry]] : [])));
+  const entries = new Map(
+    [...listing.entries].flatMap(([file, entry]) => (isWithin(mirror, file) ? [[stripTreePrefix(mirror, file), entry]] : [])),
+  );
   // Link `priv` next to `ebin`, where `:code.priv_dir/1` looks, so that NIFs and external programs also find the node's own copy.
   for (const { directory, ebin } of applications) {
-    const library = path.dirname(outOf(mirror, ebin));
-    for (const each of upwards(library).reverse()) entries.set(each, { kind: 'directory' });
+    const library = path.dirname(stripTreePrefix(mirror, ebin));
+    for (const each of selfAndAncestors(library).reverse()) entries.set(each, { kind: 'directory' });
     const priv = path.join(directory, 'priv');
     if (existsSync(mirror + priv)) entries.set(path.join(library, 'priv'), { kind: 'link', target: priv });
   }

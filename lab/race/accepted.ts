@@ -1,6 +1,6 @@
 /** Decides which failures are accepted (counted but not reported) and which are merely informational. */
-import type { Failed, FailureKind } from '../oracles/race/verdict';
-import type { Accepted } from './race-file';
+import type { FailedVerdict, FailureKind } from '../oracles/race/verdict';
+import type { AcceptedFailures } from './race-file';
 import type { Scenario } from './scenario';
 import { judgeSuccesses } from './two-successes';
 
@@ -14,19 +14,23 @@ function acceptedKinds({ accept, a }: Pick<Scenario, 'accept' | 'a'>): readonly 
 
 type Calls = Pick<Scenario, 'accept' | 'a' | 'b' | 'derived'>;
 
-export function isAccepted(scenario: Calls, failed: Failed): boolean {
-  return acceptedKinds(scenario).includes(failed.kind) && !answersAre('harmful', scenario, failed) && !failsValidRequest(scenario, failed);
+export function isAccepted(scenario: Calls, failed: FailedVerdict): boolean {
+  return (
+    acceptedKinds(scenario).includes(failed.kind) &&
+    !isDoubleSuccessJudged('harmful', scenario, failed) &&
+    !failsValidRequest(scenario, failed)
+  );
 }
 
 /**
  * Returns the other failure kinds, with reasons, that a race file for a `reported` failure must accept. A race file cannot accept `state`.
  */
-export function reasonsFor(accepted: readonly Failed[], reported: FailureKind): Accepted {
+export function reasonsFor(accepted: readonly FailedVerdict[], reported: FailureKind): AcceptedFailures {
   const needed = accepted.filter(({ kind }) => kind !== reported && kind !== 'state');
   return new Map(needed.map((failed) => [failed.kind, reasonFor(failed)]));
 }
 
-function reasonFor({ kind, bothSucceed, run }: Failed): string {
+function reasonFor({ kind, bothSucceed, run }: FailedVerdict): string {
   if (kind === 'hangs') return 'a call can wait forever in another schedule';
   if (kind === 'answers') return `${bothSucceed ? 'both calls can succeed' : 'the answers can differ'}, but the state is sound`;
   const [name] = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [answer.raised] : []));
@@ -34,21 +38,28 @@ function reasonFor({ kind, bothSucceed, run }: Failed): string {
 }
 
 /** Matches errors that ask the caller to retry by design: optimistic locks, serialization failures and locks that do not wait. */
-const asksForRetry = /stale|serializ|lock_not_available|lock_timeout|query_canceled|\bbusy\b|is locked/i;
+const retryableErrorPattern = /stale|serializ|lock_not_available|lock_timeout|query_canceled|\bbusy\b|is locked/i;
 /** Matches errors from mocks: an interleaving may call a mock in a way that its test did not set up. */
-const lacksAnswer = /UnexpectedCall|\b(?:mock|stub)s?\b/i;
+const mockErrorPattern = /UnexpectedCall|\b(?:mock|stub)s?\b/i;
 
 /**
  * Whether a call raises and its valid request is lost, as when two new rows get the same slug. A double delete or double submit does not
  * count: a serial order also keeps only one call's rows.
  */
-function failsValidRequest({ accept }: Calls, { losesRequest, run }: Failed): boolean {
+function failsValidRequest({ accept }: Calls, { losesRequest, run }: FailedVerdict): boolean {
   const exceptions = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [`${answer.raised} ${answer.message}`] : []));
-  return accept === undefined && losesRequest === true && exceptions.some((text) => !asksForRetry.test(text) && !lacksAnswer.test(text));
+  return (
+    accept === undefined &&
+    losesRequest === true &&
+    exceptions.some((text) => !retryableErrorPattern.test(text) && !mockErrorPattern.test(text))
+  );
 }
 
 /** Judges the harm when both recorded calls succeed although every serial order rejects one. Returns `undefined` for other failures. */
-export function twoSuccesses({ a, b, derived }: Calls, { bothSucceed, excuse }: Failed): ReturnType<typeof judgeSuccesses> | undefined {
+export function judgeDoubleSuccess(
+  { a, b, derived }: Calls,
+  { bothSucceed, excuse }: FailedVerdict,
+): ReturnType<typeof judgeSuccesses> | undefined {
   return bothSucceed && a.kind === 'recorded' && b.kind === 'recorded'
     ? judgeSuccesses(a, b, derived, bothSucceed, excuse === 'record')
     : undefined;
@@ -58,12 +69,12 @@ export function twoSuccesses({ a, b, derived }: Calls, { bothSucceed, excuse }: 
  * Whether this is an `answers` failure whose double success has the given judgement. Always false with an explicit `accept`, which takes
  * precedence.
  */
-export const answersAre = (judgement: ReturnType<typeof judgeSuccesses>, scenario: Calls, failed: Failed): boolean =>
-  scenario.accept === undefined && failed.kind === 'answers' && twoSuccesses(scenario, failed) === judgement;
+export const isDoubleSuccessJudged = (judgement: ReturnType<typeof judgeSuccesses>, scenario: Calls, failed: FailedVerdict): boolean =>
+  scenario.accept === undefined && failed.kind === 'answers' && judgeDoubleSuccess(scenario, failed) === judgement;
 
 /**
  * Whether recorded calls leave a wrong but harmless state. Never true for a race that the user wrote, which should fail on any wrong state.
  */
-export function isExcused(scenario: Calls, failed: Failed): boolean {
-  return failed.excuse !== undefined && scenario.a.kind === 'recorded' && twoSuccesses(scenario, failed) !== 'harmful';
+export function isHarmlessFailure(scenario: Calls, failed: FailedVerdict): boolean {
+  return failed.excuse !== undefined && scenario.a.kind === 'recorded' && judgeDoubleSuccess(scenario, failed) !== 'harmful';
 }

@@ -1,22 +1,22 @@
 /** Reads the `WHERE` of a query as Ecto writes it. */
 import type { Condition } from '../../core/text/race-evidence';
 
-const token = /'(?:[^']|'')*'|(?:"[^"]*"|\w+)(?:\.(?:"[^"]*"|\w+))*|\$\d+|::|[<>!=]+|\S/g;
-const afterWhere = /^(?:ORDER|GROUP|HAVING|LIMIT|OFFSET|FOR|UNION|WINDOW)$/i;
+const sqlTokenPattern = /'(?:[^']|'')*'|(?:"[^"]*"|\w+)(?:\.(?:"[^"]*"|\w+))*|\$\d+|::|[<>!=]+|\S/g;
+const clauseAfterWherePattern = /^(?:ORDER|GROUP|HAVING|LIMIT|OFFSET|FOR|UNION|WINDOW)$/i;
 
 /** A token, or a parenthesized group. */
-type Part = string | readonly Part[];
+type TokenTree = string | readonly TokenTree[];
 
 /** Whether a query aggregates the rows that match, or picks one of them by rank. */
-export function expectsSeveral(source: string): boolean {
-  const words = source.match(token) ?? [];
+export function expectsSeveralRows(source: string): boolean {
+  const words = source.match(sqlTokenPattern) ?? [];
   const has = (word: RegExp) => words.some((each) => word.test(each));
   return has(/^(?:count|sum|avg|min|max|\w+_agg|GROUP|OFFSET)$/i) || (has(/^ORDER$/i) && has(/^LIMIT$/i));
 }
 
 /** Parses the `AND`-ed conditions of the `WHERE` clause. `source` must include the query's first `FROM` and everything after it. */
 export function conditionsOf(source: string): readonly Condition[] {
-  const parts = nested(source.match(token) ?? []);
+  const parts = groupByParentheses(source.match(sqlTokenPattern) ?? []);
   const where = parts.findIndex((part) => isWord(part, /^WHERE$/i));
   if (where < 0) return [];
   const tables = new Map<string, string>();
@@ -28,14 +28,14 @@ export function conditionsOf(source: string): readonly Condition[] {
     tables.set(isWord(as, /^AS$/i) ? String(alias) : name, name);
   });
   const rest = parts.slice(where + 1);
-  const end = rest.findIndex((part) => isWord(part, afterWhere));
+  const end = rest.findIndex((part) => isWord(part, clauseAfterWherePattern));
   return conjuncts(end < 0 ? rest : rest.slice(0, end)).map((each) => conditionOf(each, tables));
 }
 
-const isWord = (part: Part | undefined, word: RegExp): boolean => typeof part === 'string' && word.test(part);
+const isWord = (part: TokenTree | undefined, word: RegExp): boolean => typeof part === 'string' && word.test(part);
 
-function nested(tokens: readonly string[]): readonly Part[] {
-  const open: Part[][] = [[]];
+function groupByParentheses(tokens: readonly string[]): readonly TokenTree[] {
+  const open: TokenTree[][] = [[]];
   for (const each of tokens) {
     const closed = each === ')' && open.length > 1 ? open.pop() : undefined;
     if (each === '(') open.push([]);
@@ -44,7 +44,7 @@ function nested(tokens: readonly string[]): readonly Part[] {
   return open[0] ?? [];
 }
 
-function conjuncts(parts: readonly Part[]): readonly (readonly Part[])[] {
+function conjuncts(parts: readonly TokenTree[]): readonly (readonly TokenTree[])[] {
   const [only] = parts;
   if (parts.length === 1 && typeof only === 'object') return conjuncts(only);
   const and = parts.findIndex((part) => isWord(part, /^AND$/i));
@@ -52,24 +52,28 @@ function conjuncts(parts: readonly Part[]): readonly (readonly Part[])[] {
   return [...conjuncts(parts.slice(0, and)), ...conjuncts(parts.slice(and + 1))];
 }
 
-const written = (part: Part): string => (typeof part === 'string' ? part : `(${part.map(written).join(' ').replaceAll(' ,', ',')})`);
+const tokenTreeToSql = (part: TokenTree): string =>
+  typeof part === 'string' ? part : `(${part.map(tokenTreeToSql).join(' ').replaceAll(' ,', ',')})`;
 
-const literal = String.raw`(?:'(?:[^']|'')*'|\d+|TRUE|FALSE)`;
-const constant = new RegExp(String.raw`^(?:|IS NULL|(?:=|!=|<>) ${literal}|IN \(${literal}(?:, ${literal})*\))$`, 'i');
+const literalPattern = String.raw`(?:'(?:[^']|'')*'|\d+|TRUE|FALSE)`;
+const constantTestPattern = new RegExp(
+  String.raw`^(?:|IS NULL|(?:=|!=|<>) ${literalPattern}|IN \(${literalPattern}(?:, ${literalPattern})*\))$`,
+  'i',
+);
 
-function conditionOf(parts: readonly Part[], tables: ReadonlyMap<string, string>): Condition {
+function conditionOf(parts: readonly TokenTree[], tables: ReadonlyMap<string, string>): Condition {
   const isNegated = isWord(parts[0], /^NOT$/i);
   const [subject, ...rest] = isNegated ? parts.slice(1).flat(1) : parts;
   const [column, alias = ''] = typeof subject === 'string' ? subject.replaceAll('"', '').split('.').reverse() : [];
   const table = tables.get(alias);
   if (column === undefined || table === undefined || !/^[a-z_]\w*$/i.test(column)) return { test: 'other' };
   const test = rest
-    .map(written)
+    .map(tokenTreeToSql)
     .join(' ')
     .replace(/ :: \w+(?: \[ \])?/g, '');
   if (!isNegated && /^= (?:\$\d+|\? ?\d*)$/.test(test)) return { test: 'parameter', table, column };
   if (!isNegated && /^(?:= ANY \(\$\d+\)|IN \([?, \d]*\?[?, \d]*\))$/.test(test)) return { test: 'list', table, column };
-  if (!constant.test(test)) return { test: 'other', table, column };
+  if (!constantTestPattern.test(test)) return { test: 'other', table, column };
   const sql = `"${column}" ${test}`.trim().replace(/ = TRUE$/i, '');
   return { test: 'constant', table, column, sql: isNegated ? `NOT (${sql})` : sql };
 }

@@ -1,7 +1,7 @@
 /** Finds the source locations at which the two calls of a failing run conflict, for the front end to compare with the code. */
 import type { Run, Step } from '../history/race';
 import type { Change } from '../oracles/race/changes';
-import { overlap, type StaleRead } from './culprit';
+import { type StaleRead, touchSameState } from './culprit';
 import type { Conflicts } from './reported';
 
 export function conflictsOf({ steps }: Run, stale: StaleRead | undefined, written: readonly Change[]): Conflicts {
@@ -19,14 +19,14 @@ export function conflictsOf({ steps }: Run, stale: StaleRead | undefined, writte
 
 /** Whether the call behind `write` had read the same state, without a lock, before a write by the other call took effect. */
 function missesOtherWrite(write: Step, steps: readonly Step[]): boolean {
-  const earlier = steps.slice(0, steps.indexOf(write)).filter((step) => step.side === write.side && overlap(step, write));
+  const earlier = steps.slice(0, steps.indexOf(write)).filter((step) => step.side === write.side && touchSameState(step, write));
   const read = earlier.find(({ effect }) => effect === 'read');
   if (!read || earlier.some(({ effect, transaction }) => effect === 'lock' && transaction !== undefined)) return false;
   return steps.some(
     (other, index) =>
       other.side !== write.side &&
       other.effect === 'write' &&
-      overlap(other, write) &&
+      touchSameState(other, write) &&
       Math.max(index, commitOf(other, steps)) > steps.indexOf(read),
   );
 }
@@ -38,7 +38,9 @@ function commitOf(write: Step, steps: readonly Step[]): number {
 }
 
 function staleRowOf({ read }: StaleRead, steps: readonly Step[], written: readonly Change[]): Conflicts['staleRow'] {
-  const update = steps.slice(steps.indexOf(read)).find((step) => step.side === read.side && step.effect === 'write' && overlap(step, read));
+  const update = steps
+    .slice(steps.indexOf(read))
+    .find((step) => step.side === read.side && step.effect === 'write' && touchSameState(step, read));
   const frame = update?.stack.find(({ own }) => own);
   const isUpdated = (table: string) => update?.tables?.some((name) => name.split('.').at(-1) === table.split('.').at(-1));
   const columns = [...new Set(written.flatMap(({ table, column }) => (column !== undefined && isUpdated(table) ? column : [])))];

@@ -1,9 +1,9 @@
 /** How much of the application's own code a run has raced, and whether that is enough to call it a pass. */
-import { counted, enumerated } from '../../core/text/words';
+import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import type { Coverage, ScenarioResult, Writes } from './result';
-import type { Code, Plan, WriteGroup } from './scenario';
+import type { ApplicationCode, Plan, WriteGroup } from './scenario';
 
-export interface Examined {
+export interface RunResults {
   /** The results of this shard only. */
   readonly results: readonly ScenarioResult[];
   readonly stopped?: string;
@@ -12,10 +12,10 @@ export interface Examined {
 }
 
 const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
-const sum = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
+const countStatements = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
 const withoutArity = (name: string) => name.replace(/\/\d+$/, '');
 
-export function coverageOf(plan: Plan, writers: Code['writers'], examined: Examined): Coverage {
+export function coverageOf(plan: Plan, writers: ApplicationCode['writers'], examined: RunResults): Coverage {
   const functions = [...new Set(examined.results.filter(isJudged).flatMap(({ scenario }) => examined.functionsOf(scenario.id)))].sort();
   // Ignore arity: a call that uses default arguments runs the function of a higher arity.
   const raced = new Set(functions.map(withoutArity));
@@ -49,17 +49,17 @@ function writesOf(groups: readonly WriteGroup[], results: readonly ScenarioResul
     if (own.length < scenarios.length) return [{ ...group, reason: 'other-shard' }];
     return [{ ...group, reason: 'skipped', detail: own[0]?.reason?.split('\n')[0] ?? '' }];
   });
-  const all = merged(rest);
+  const all = mergeWriteGroups(rest);
   return {
-    total: sum(groups),
-    raced: sum(groups) - sum(all),
+    total: countStatements(groups),
+    raced: countStatements(groups) - countStatements(all),
     leftOut: all.filter(({ reason }) => reason !== 'fixture'),
     fixtures: all.filter(({ reason }) => reason === 'fixture'),
   };
 }
 
 /** One group for each reason and place, the largest first. */
-function merged(groups: readonly WriteGroup[]): readonly WriteGroup[] {
+function mergeWriteGroups(groups: readonly WriteGroup[]): readonly WriteGroup[] {
   const byKey = new Map<string, WriteGroup>();
   for (const group of groups) {
     const key = JSON.stringify([group.reason, group.library, group.detail, group.name, group.place, group.isOwnTable, group.caller]);
@@ -69,13 +69,13 @@ function merged(groups: readonly WriteGroup[]): readonly WriteGroup[] {
   return [...byKey].sort(([x, a], [y, b]) => b.statements - a.statements || (x < y ? -1 : 1)).map(([, group]) => group);
 }
 
-const nameCalls = 'Name the calls with --call, or in a race file.';
+const nameCallsAdvice = 'Name the calls with --call, or in a race file.';
 
 /**
  * Returns why the run checked too little to count as a pass. Skips runs that failed, were inconclusive or ended early, which report their
  * own reason.
  */
-function whyUnchecked(plan: Plan, { results, stopped }: Examined, functions: readonly string[], writes?: Writes): string | undefined {
+function whyUnchecked(plan: Plan, { results, stopped }: RunResults, functions: readonly string[], writes?: Writes): string | undefined {
   const judged = results.filter(isJudged);
   if (results.some(({ status }) => status === 'failed' || status === 'inconclusive')) return undefined;
   if (stopped && (stopped !== 'time-budget' || judged.length === 0)) return undefined;
@@ -86,20 +86,22 @@ function whyUnchecked(plan: Plan, { results, stopped }: Examined, functions: rea
   const hidden = writes?.leftOut.filter(({ reason, isOwnTable }) => reason === 'library' && isOwnTable) ?? [];
   const libraries = [...new Set(hidden.flatMap(({ library }) => library ?? []))];
   // Do not count writes in callbacks of such a library: each is only part of an action.
-  const planned = sum(
+  const planned = countStatements(
     plan.writes?.filter(
       ({ scenarios = [], caller = '', reason }) => (scenarios.length > 0 || reason === 'unchanged') && !libraries.includes(caller),
     ) ?? [],
   );
-  const skipped = sum(writes?.leftOut.filter(({ reason, caller = '' }) => reason === 'skipped' && !libraries.includes(caller)) ?? []);
-  if (hidden.length > 0 && sum(hidden) >= planned - skipped)
+  const skipped = countStatements(
+    writes?.leftOut.filter(({ reason, caller = '' }) => reason === 'skipped' && !libraries.includes(caller)) ?? [],
+  );
+  if (hidden.length > 0 && countStatements(hidden) >= planned - skipped)
     return (
-      `the application writes mostly through ${enumerated(libraries)}, whose calls are not raced (${counted(sum(hidden), 'write')} to the ` +
-      `application's tables). A race there would go unnoticed. ${nameCalls}`
+      `the application writes mostly through ${joinWithAnd(libraries)}, whose calls are not raced (${countWithNoun(countStatements(hidden), 'write')} to the ` +
+      `application's tables). A race there would go unnoticed. ${nameCallsAdvice}`
     );
   if (results.length === 0 && plan.change && plan.change.selectsAll === undefined) return undefined;
   if (results.length === 0)
-    return `no test calls a function of the application that changes rows in a way that can be replayed, so there is nothing to race. Choose other tests. ${nameCalls}`;
+    return `no test calls a function of the application that changes rows in a way that can be replayed, so there is nothing to race. Choose other tests. ${nameCallsAdvice}`;
   if (judged.length === 0) return `no scenario could be judged: ${results[0]?.reason}`;
   if (functions.length > 0) return undefined;
   return "the calls ran none of the application's own code, only that of fixtures, dependencies or the race itself. Race a function of the application, such as the one that a controller calls.";

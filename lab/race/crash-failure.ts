@@ -3,25 +3,25 @@ import { effectKindOf, effectNameOf, effectNoun } from '../history/effects';
 import type { Place } from '../history/place';
 import type { Frame, Step } from '../history/race';
 import { isNumber, isValueChange, referencedTable } from '../oracles/race/changes';
-import { differences, shownValue, tellingChanges } from '../oracles/race/differences';
-import { type Durable, durableSteps, writesTo } from '../oracles/race/durable';
+import { differences, shownValue, withoutReferenceChanges } from '../oracles/race/differences';
+import { type DurableStep, durableSteps, involvesTable } from '../oracles/race/durable';
 import type { Outcome } from '../oracles/race/outcome';
-import type { Damage, Damaged } from '../oracles/race/retry';
+import type { Damage, RetryFailure } from '../oracles/race/retry';
 import type { Harm } from '../oracles/race/retry-harm';
-import { createHider, hidden, maskSource } from '../oracles/race/secrets';
+import { createSecretMasker, maskSource, secretPlaceholder } from '../oracles/race/secrets';
 import { causeOf } from './culprit';
-import { savedAs, shownStep } from './failure';
+import { raceFileFields, shownStep } from './failure';
 import type { RaceFailure, ShownStep } from './reported';
 import type { Scenario } from './scenario';
 import { isOperation } from './search';
 
-type Hide = (text: string) => string;
+type RedactSecrets = (text: string) => string;
 
 /** In `scenario`, both sides are the same call: `a` is killed and `b` is its retry. */
-export function describeCrash(damaged: Damaged, harm: Harm, scenario: Scenario, name: string): RaceFailure {
+export function describeCrash(damaged: RetryFailure, harm: Harm, scenario: Scenario, name: string): RaceFailure {
   const { run, whole } = damaged;
   const { damage, severity, weight } = harm;
-  const hide = createHider([run, whole]);
+  const hide = createSecretMasker([run, whole]);
   const calls = { a: maskSource(name), b: maskSource(name) };
   const blame = blameOf(damaged, damage);
   const fallback = scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 };
@@ -31,7 +31,7 @@ export function describeCrash(damaged: Damaged, harm: Harm, scenario: Scenario, 
     rule: `race-${damage.fault}`,
     severity,
     kind: 'state',
-    message: `${problem(calls.a, damaged, damage, blame, hide)}: ${consequence(damaged, damage, hide)}. ${advice(damaged, harm, blame)}`,
+    message: `${problemText(calls.a, damaged, damage, blame, hide)}: ${consequenceText(damaged, damage, hide)}. ${advice(damaged, harm, blame)}`,
     place,
     ...((write.path !== place.path || write.line !== place.line) && { write }),
     nodes: run.nodes,
@@ -42,7 +42,7 @@ export function describeCrash(damaged: Damaged, harm: Harm, scenario: Scenario, 
     rank: -weight,
     ...(hasWrongAmount(damage) && { differsInAmount: true as const }),
     // An `info` failure gets no race file, because the file would pass.
-    ...(severity !== 'info' && savedAs(scenario, calls, run)),
+    ...(severity !== 'info' && raceFileFields(scenario, calls, run)),
   };
 }
 
@@ -53,21 +53,21 @@ const placeOf = (frame: Frame | undefined): Place | undefined => frame && { path
 
 interface Blame {
   /** The killed call's durable step that the retry repeats, or that makes the retry stop early. */
-  readonly durable: Durable | undefined;
+  readonly durable: DurableStep | undefined;
   /** The step of an uninterrupted run that should have been atomic with `durable`. */
-  readonly missed: Durable | undefined;
+  readonly missed: DurableStep | undefined;
   readonly frame: Frame | undefined;
 }
 
-function blameOf({ run, whole }: Damaged, { fault, table }: Damage): Blame {
-  const isAtTable = ({ writes }: Durable) => table !== undefined && writes.some((step) => writesTo(step, table));
+function blameOf({ run, whole }: RetryFailure, { fault, table }: Damage): Blame {
+  const isAtTable = ({ writes }: DurableStep) => table !== undefined && writes.some((step) => involvesTable(step, table));
   const done = durableSteps(run.steps.slice(0, run.diedAfter).filter(({ side }) => side === 'a'));
   const rest = run.diedAfter === undefined ? [] : durableSteps(whole.steps).slice(done.length);
   const durable = (fault === 'done-twice' ? done.filter(isAtTable).at(-1) : undefined) ?? done.at(-1);
   const missed = (fault === 'half-done' ? rest.find(isAtTable) : rest.find((later) => !isAtTable(later))) ?? rest[0];
   if (!durable) return { durable, missed, frame: undefined };
   // Blame the function that leads from `durable` to `missed`. If a completed job is repeated, that is its `perform/1`.
-  const step = (missed ? undefined : durable.writes.find((one) => table !== undefined && writesTo(one, table))) ?? durable.step;
+  const step = (missed ? undefined : durable.writes.find((one) => table !== undefined && involvesTable(one, table))) ?? durable.step;
   const sequel: Step = missed?.step ?? { ...step, stack: [] };
   const isInTransaction = step !== durable.step;
   const frame = isInTransaction ? step.stack.find(({ own }) => own) : causeOf({ read: step, write: sequel, sequel }, [])?.frame;
@@ -75,28 +75,28 @@ function blameOf({ run, whole }: Damaged, { fault, table }: Damage): Blame {
 }
 
 /** Names a durable step for a message: "`UPDATE orders`" or "the commit of `UPDATE orders`". */
-function named({ step, writes: [first = step] }: Durable): string {
+function describeDurableStep({ step, writes: [first = step] }: DurableStep): string {
   return first === step ? `\`${step.label}\`` : `the commit of \`${first.label}\``;
 }
 
-function problem(call: string, { run, actual }: Damaged, { fault }: Damage, { durable }: Blame, hide: Hide): string {
+function problemText(call: string, { run, actual }: RetryFailure, { fault }: Damage, { durable }: Blame, hide: RedactSecrets): string {
   if (run.diedAfter === undefined) return `${call} is not idempotent, and Oban runs it again if it dies before it is acknowledged`;
-  const dies = `if it dies ${durable ? `after ${named(durable)}` : 'halfway'}`;
+  const dies = `if it dies ${durable ? `after ${describeDurableStep(durable)}` : 'halfway'}`;
   if (fault === 'done-twice') return `${call} does its work twice ${dies} and is retried`;
   return `${call} stays half done ${dies}, since its retry ${retryAnswer(actual.answers.b, actual.kinds.b, hide)} without finishing`;
 }
 
-function retryAnswer(answer: string, kind: string, hide: Hide): string {
+function retryAnswer(answer: string, kind: string, hide: RedactSecrets): string {
   const raised = /^\*\* \((.*)\)$/.exec(answer)?.[1];
   if (raised) return raised === 'exit' || raised === 'throw' ? `${raised}s` : `raises ${raised}`;
   const shown = [answer, kind.replace(', %{}', ', _')].map(hide).find(isReadable);
   return shown === undefined || shown === '%{}' ? 'returns' : `returns \`${shown}\``;
 }
 
-const isReadable = (text: string): boolean => text.length <= 30 && !text.includes(hidden) && !/[\n<`]/.test(text);
+const isReadable = (text: string): boolean => text.length <= 30 && !text.includes(secretPlaceholder) && !/[\n<`]/.test(text);
 
-function consequence({ actual, expected }: Damaged, { table, changes, total }: Damage, hide: Hide): string {
-  const telling = tellingChanges(changes);
+function consequenceText({ actual, expected }: RetryFailure, { table, changes, total }: Damage, hide: RedactSecrets): string {
+  const telling = withoutReferenceChanges(changes);
   const isAmount = (text: unknown) => /^-?\d/.test(String(text));
   const change = telling.find((one) => !isValueChange(one)) ?? telling.find(({ got }) => isAmount(got)) ?? telling[0];
   if (table === undefined || !change) return '`observe` returns another value than after one whole run';
@@ -117,13 +117,17 @@ function consequence({ actual, expected }: Damaged, { table, changes, total }: D
   return `${things(change.got - earlier)} instead of ${change.wanted - earlier || 'none'}`;
 }
 
-function advice({ run }: Damaged, { damage: { fault, table = '', total, changes }, resumedBy }: Harm, { durable, missed }: Blame): string {
+function advice(
+  { run }: RetryFailure,
+  { damage: { fault, table = '', total, changes }, resumedBy }: Harm,
+  { durable, missed }: Blame,
+): string {
   if (resumedBy) return `This is a bug unless something resumes the work through \`${effectNameOf(resumedBy)}\`.`;
   const kind = effectKindOf(table);
   if (fault === 'half-done') {
     if (kind === 'job') return 'Insert the job in the same transaction.';
     if (kind || missed?.step.store !== 'sql') return 'Insert a job for the rest in the same transaction, or mark the work as done last.';
-    return `Make this write and \`${missed.writes.find((step) => writesTo(step, table))?.label ?? missed.step.label}\` one transaction.`;
+    return `Make this write and \`${missed.writes.find((step) => involvesTable(step, table))?.label ?? missed.step.label}\` one transaction.`;
   }
   if (total) return 'Make both writes one transaction.';
   if (kind === 'provider') return 'Pass an idempotency key that is the same in the retry.';
@@ -136,7 +140,7 @@ function advice({ run }: Damaged, { damage: { fault, table = '', total, changes 
   return 'Add a unique index, and insert with `on_conflict:`.';
 }
 
-function stepsOf({ run: { steps, diedAfter }, whole }: Damaged): readonly ShownStep[] {
+function stepsOf({ run: { steps, diedAfter }, whole }: RetryFailure): readonly ShownStep[] {
   const end = diedAfter ?? steps.filter(({ side }) => side === 'a').length;
   const place = placeOf(whole.steps.slice(end).find(isOperation)?.stack[0]);
   const label = diedAfter === undefined ? 'dies before the job is acknowledged' : 'the process dies';
@@ -144,7 +148,7 @@ function stepsOf({ run: { steps, diedAfter }, whole }: Damaged): readonly ShownS
   return [...shown(steps.slice(0, end)), { side: 'a', node: 'a', label, dies: true, ...(place && { place }) }, ...shown(steps.slice(end))];
 }
 
-function differencesOf({ damages, actual, expected }: Damaged, hide: Hide): readonly string[] {
+function differencesOf({ damages, actual, expected }: RetryFailure, hide: RedactSecrets): readonly string[] {
   const isObserved = damages.some(({ table }) => table === undefined);
   const shown = (outcome: Outcome) => ({ ...outcome, kinds: actual.kinds, observed: isObserved ? outcome.observed.slice(-1) : [] });
   const changes = damages.flatMap((damage) => damage.changes);

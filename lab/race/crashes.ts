@@ -1,11 +1,11 @@
 /** Kills a call after each durable step, runs it again, and keeps the worst failure that a replay confirms. */
-import { counted, enumerated } from '../../core/text/words';
+import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import { effectKindOf, effectNoun } from '../history/effects';
 import type { NodeCount, Run, Side } from '../history/race';
 import { crashPoints, durableSteps } from '../oracles/race/durable';
-import { type Damaged, survivesRetry } from '../oracles/race/retry';
+import { type RetryFailure, survivesRetry } from '../oracles/race/retry';
 import { harmOfRetry } from '../oracles/race/retry-harm';
-import { createHider } from '../oracles/race/secrets';
+import { createSecretMasker } from '../oracles/race/secrets';
 import { describeCrash } from './crash-failure';
 import { evidenceOfCrash } from './evidence';
 import type { RaceFailure, ScenarioResult } from './result';
@@ -13,7 +13,7 @@ import { type Runner, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
 import { Trials } from './trials';
 
-const replays = 2;
+const confirmationReplays = 2;
 
 const stepsOf = ({ steps }: Run, side: Side) => steps.filter((step) => step.side === side);
 
@@ -24,7 +24,7 @@ function canBeCrashed(run: Run, side: Side): boolean {
 }
 
 /** Runs the crash-and-retry checks for the calls of one scenario. */
-export class Crashes {
+export class CrashChecker {
   /** Why an outcome could be neither confirmed nor dismissed. */
   doubt: string | undefined;
   readonly #failures: RaceFailure[] = [];
@@ -77,7 +77,7 @@ export class Crashes {
     const { points, omitted } = crashPoints(once.steps);
     if (omitted > 0)
       this.#notes.add(
-        `${stage.names.a} was not killed at ${counted(omitted, 'more point')}: in a loop, under the advisory lock of a session, or beyond the limit.`,
+        `${stage.names.a} was not killed at ${countWithNoun(omitted, 'more point')}: in a loop, under the advisory lock of a session, or beyond the limit.`,
       );
 
     let worst: { readonly weight: number; readonly failure: RaceFailure } | undefined;
@@ -145,7 +145,8 @@ export class Crashes {
     if (crashes === 'also') return undefined;
     const [name, answer] = [stage.names.a, once.answers.a];
     const advice = optional ? 'It does not replay outside its test; race it with --call.' : 'Fix it or the setup.';
-    if (answer && 'raised' in answer) throw new ScenarioError(`${name} raises. ${advice}\n\n    ${createHider([once])(answer.message)}`);
+    if (answer && 'raised' in answer)
+      throw new ScenarioError(`${name} raises. ${advice}\n\n    ${createSecretMasker([once])(answer.message)}`);
     if (durableSteps(once.steps).length === 0)
       throw new ScenarioError(
         `${name} changes no row and has no effect, so there is nothing to crash. ${optional ? advice : 'Use a setup in which it does its work.'}`,
@@ -159,7 +160,7 @@ export class Crashes {
   #noteUnjudged(name: string, tables: readonly string[]): void {
     if (tables.length === 0) return;
     const names = tables.map((table) => (effectKindOf(table) ? effectNoun(table, 2) : table));
-    const what = this.scenario.optional ? 'the call changes again.' : `${name} changes again: ${enumerated(names)}.`;
+    const what = this.scenario.optional ? 'the call changes again.' : `${name} changes again: ${joinWithAnd(names)}.`;
     this.#notes.add(`Not compared after a crash: what a second whole run of ${what}`);
   }
 
@@ -167,15 +168,15 @@ export class Crashes {
    * Replays a suspected failure, after extra reference runs that reveal nondeterministic values. An `info` failure gets one replay and no
    * extra runs.
    */
-  async #confirm(trials: Trials, suspect: Damaged): Promise<Damaged | undefined> {
+  async #confirm(trials: Trials, suspect: RetryFailure): Promise<RetryFailure | undefined> {
     const { nodes, diedAfter } = suspect.run;
     const isInfo = harmOfRetry(suspect).severity === 'info';
     const run = (order: 'a' | 'b' | 'ab', more = {}) => trials.run({ nodes, order, isRetry: true, ...more }, true);
     if (!isInfo) trials.add([await run('a'), await run('b'), await run('ab')]);
     if (survivesRetry(trials.history, suspect.run).status !== 'fail') return undefined;
 
-    const failed: Damaged[] = [];
-    const count = isInfo ? 1 : replays;
+    const failed: RetryFailure[] = [];
+    const count = isInfo ? 1 : confirmationReplays;
     for (let replay = 0; replay < count; replay++) {
       const again = await run('ab', diedAfter === undefined ? {} : { crashAfter: diedAfter });
       const verdict = again.diedAfter === diedAfter ? survivesRetry(trials.history, again) : undefined;

@@ -1,10 +1,10 @@
 /** Which steps of a failing run are to blame, and where they are in the user's code. */
 import type { Frame, Step, Store } from '../history/race';
 import type { Change } from '../oracles/race/changes';
-import { writesTo } from '../oracles/race/durable';
-import { isAction } from './own-code';
+import { involvesTable } from '../oracles/race/durable';
+import { isAshAction } from './own-code';
 
-const nodeLocal: readonly Store[] = ['ets', 'dets', 'atomics', 'persistent_term', 'environment', 'cache'];
+const nodeLocalStores: readonly Store[] = ['ets', 'dets', 'atomics', 'persistent_term', 'environment', 'cache'];
 
 const endsTransaction = ({ label }: Step): boolean => /^(?:COMMIT|ROLLBACK)$/.test(label);
 const isWrite = ({ effect }: Step): boolean => effect === 'write';
@@ -31,7 +31,7 @@ function staleWritesFirst(steps: readonly Step[]): readonly Step[] {
 export function localWritesFirst(steps: readonly Step[]): readonly Step[] {
   const latest = [...steps].reverse();
   const writes = latest.filter(isWrite);
-  return [...writes.filter(({ store }) => nodeLocal.includes(store)), ...latest.filter(mayWrite), ...writes, ...latest];
+  return [...writes.filter(({ store }) => nodeLocalStores.includes(store)), ...latest.filter(mayWrite), ...writes, ...latest];
 }
 
 export interface StaleRead {
@@ -57,7 +57,7 @@ export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead 
   const isRead = (step: Step) => step.effect === 'read' || (step.effect === 'lock' && !!step.tables?.length && !isInTransaction(step));
   const isOvertaken = (read: Step) =>
     steps.some((other) => {
-      if (other.side === read.side || !isWrite(other) || !overlap(read, other)) return false;
+      if (other.side === read.side || !isWrite(other) || !touchSameState(read, other)) return false;
       const commit = other.store === 'sql' ? ownLater(other).find(endsTransaction) : undefined;
       return later(read).includes(commit ?? other);
     });
@@ -66,7 +66,7 @@ export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead 
   // A DELETE followed by an INSERT acts like a read: the call assumes that the rows are still gone.
   const clears = (step: Step) => {
     const next = writeAfter(step);
-    return step.label.startsWith('DELETE') && next?.label.startsWith('INSERT') === true && overlap(step, next);
+    return step.label.startsWith('DELETE') && next?.label.startsWith('INSERT') === true && touchSameState(step, next);
   };
 
   // A transaction that reads back what it has written holds the lock on it.
@@ -74,13 +74,13 @@ export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead 
     isInTransaction(read) &&
     steps.some((step) => {
       const own = ownLater(step);
-      return isWrite(step) && own.includes(read) && overlap(step, read) && !own.slice(0, own.indexOf(read)).some(endsTransaction);
+      return isWrite(step) && own.includes(read) && touchSameState(step, read) && !own.slice(0, own.indexOf(read)).some(endsTransaction);
     });
   const overtaken = [...steps].reverse().filter((step) => isRead(step) && writeAfter(step) !== undefined && isOvertaken(step));
 
   const interrupted = steps.filter((step, index) => steps[index + 1]?.side !== step.side && ownLater(step).length > 0);
 
-  const isAtLoss = (step: Step) => lostIn !== undefined && writesTo(step, lostIn);
+  const isAtLoss = (step: Step) => lostIn !== undefined && involvesTable(step, lostIn);
   const overwrite = steps.filter((step) => isWrite(step) && isAtLoss(step)).at(-1);
   const feeding = overtaken.filter((step) => isAtLoss(step) && !readsBack(step) && overwrite && ownLater(step).includes(overwrite));
   const lost = feeding.find((step) => interrupted.includes(step)) ?? feeding[0];
@@ -95,7 +95,7 @@ export function runsTransaction({ path, line }: Frame, steps: readonly Step[]): 
   return steps.some((step) => endsTransaction(step) && step.stack[0]?.path === path && step.stack[0].line === line);
 }
 
-export function overlap(x: Step, y: Step): boolean {
+export function touchSameState(x: Step, y: Step): boolean {
   if (x.store !== y.store) return false;
   if (x.tables && y.tables) return x.tables.some((table) => y.tables?.includes(table));
   return x.target === null || y.target === null || x.target === y.target;
@@ -115,7 +115,7 @@ export function causeOf({ read, sequel }: StaleRead, written: readonly Change[])
     );
   const use = read.uses?.find(({ field }) => isChanged(field)) ?? read.uses?.find(({ field }) => field === null);
   // If the function only passes the record to an Ash action, blame the action.
-  const action = use?.field === null ? sequel.stack.filter((frame) => isAction(frame.function)).at(-1) : undefined;
+  const action = use?.field === null ? sequel.stack.filter((frame) => isAshAction(frame.function)).at(-1) : undefined;
   const frame = action ?? decidingFrame(use?.stack ?? read.stack, sequel.stack);
   return frame && { frame, ...(use && { argument: { field: use.field ?? undefined } }) };
 }
@@ -130,9 +130,9 @@ function decidingFrame(read: readonly Frame[], write: readonly Frame[]): Frame |
   const parting = own.find((frame) => linesInWrite(frame).length > 0 && !linesInWrite(frame).includes(frame.line));
   const outermost = own.filter((frame) => !linesInWrite(frame).includes(frame.line)).at(-1);
   // `save(get(id))` on one line gives the same stacks as a tail call, so recognise the getter by name and blame its caller.
-  const caller = outermost && getter.test(outermost.function) ? own[own.lastIndexOf(outermost) + 1] : undefined;
+  const caller = outermost && getterNamePattern.test(outermost.function) ? own[own.lastIndexOf(outermost) + 1] : undefined;
   // An Ash action that both reads and writes is blamed rather than its caller.
-  return parting ?? caller ?? outermost ?? own.find((frame) => isAction(frame.function)) ?? own.at(-1) ?? read[0];
+  return parting ?? caller ?? outermost ?? own.find((frame) => isAshAction(frame.function)) ?? own.at(-1) ?? read[0];
 }
 
-const getter = /\.(?:(?:get|fetch|find|list|load|reload|lookup|read|count|next)(?!\w*_(?:or|and)_)(?:_\w+)?!?|\w+\?)(?:\/\d+)?$/;
+const getterNamePattern = /\.(?:(?:get|fetch|find|list|load|reload|lookup|read|count|next)(?!\w*_(?:or|and)_)(?:_\w+)?!?|\w+\?)(?:\/\d+)?$/;

@@ -3,16 +3,16 @@
  * hide the bug by notifying again.
  */
 import type { Run } from '../history/race';
-import { earlyReadOf, mayReadEarly, type Reload, staleValuesOf } from '../oracles/race/early-read';
+import { type CrossProcessRead, earlyReadOf, mayReadEarly, staleValuesOf } from '../oracles/race/early-read';
 import type { Stage } from './runner';
 
-export interface EarlyRead extends Reload {
+export interface EarlyRead extends CrossProcessRead {
   readonly run: Run;
   readonly differences: readonly string[];
 }
 
 /** How long each replay waits for timers. A subscriber that reloads again within a second passes. */
-const replayLingersMs = [0, 0, 1200];
+const replayTimerWaitsMs = [0, 0, 1200];
 
 /** Tests the first call of the `serial` run, but only if its steps show that a reload can happen before a commit. */
 export async function findEarlyRead(serial: Run, stage: Stage, beforeRun: () => void): Promise<EarlyRead | undefined> {
@@ -27,7 +27,7 @@ export async function findEarlyRead(serial: Run, stage: Stage, beforeRun: () => 
 
   const before = await alone('first');
   const replays: Run[] = [];
-  for (const lingerMs of replayLingersMs) {
+  for (const lingerMs of replayTimerWaitsMs) {
     replays.push(await alone('last', lingerMs));
     if (!replays.every((run) => isStale(run, [before]))) return undefined;
   }

@@ -14,13 +14,13 @@ export interface RacePace {
 const mean = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0) / Math.max(1, numbers.length);
 
 /** Scenarios from tests run shortest first, so use the mean of the recent durations if it exceeds the overall mean. */
-function usualOf(durations: readonly number[]): number {
+function typicalDuration(durations: readonly number[]): number {
   return Math.max(mean(durations), mean(durations.slice(-Math.max(3, Math.ceil(durations.length / 4)))));
 }
 
 export function timeLeft({ durations, elapsedMs, runs, queued, waiting }: RacePace): number {
-  const usual = usualOf(durations);
+  const usual = typicalDuration(durations);
   // The search finds further schedules as it goes, so a scenario with none in its queue is not about to end.
   const here = Math.max((elapsedMs / Math.max(1, runs)) * queued, usual - elapsedMs, elapsedMs / 8);
-  return here + waiting * Math.max(usual, usualOf([...durations, elapsedMs + here]));
+  return here + waiting * Math.max(usual, typicalDuration([...durations, elapsedMs + here]));
 }

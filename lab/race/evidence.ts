@@ -1,26 +1,26 @@
 /** Summarizes a failing run as the `Evidence` from which `--fix` derives edits. Row values are not included. */
-import type { Evidence, SeenCall, SeenStep, SeenTable } from '../../core/text/race-evidence';
+import type { Evidence, ObservedCall, ObservedStep, ObservedTable } from '../../core/text/race-evidence';
 import type { Row, Table } from '../database/database';
 import type { Answer, History, Run, Side, Step } from '../history/race';
 import { durableSteps } from '../oracles/race/durable';
 import { sides } from '../oracles/race/outcome';
-import { conditionsOf, expectsSeveral } from './conditions';
+import { conditionsOf, expectsSeveralRows } from './conditions';
 import { staleReadOf } from './culprit';
 
-interface Subject {
+interface EvidenceContext {
   readonly names: Readonly<Record<Side, string>>;
   readonly isSqlite?: boolean;
   tables(): readonly Table[];
 }
 
-export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subject: Subject, lostIn?: string): Evidence {
+export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subject: EvidenceContext, lostIn?: string): Evidence {
   const stale = staleReadOf(run.steps, lostIn)?.read;
   const calls = sides.map((side) => callOf(side, run, runs, subject, (step) => step === stale));
   return { calls, tables: tablesOf(calls, [run, ...runs], subject), isCrash: false, ...(subject.isSqlite && { isSqlite: true }) };
 }
 
 /** Blames the killed call's last durable write and the writes that follow it in an uninterrupted run: they should be atomic. */
-export function evidenceOfCrash({ run, whole }: { readonly run: Run; readonly whole: Run }, subject: Subject): Evidence {
+export function evidenceOfCrash({ run, whole }: { readonly run: Run; readonly whole: Run }, subject: EvidenceContext): Evidence {
   const done = durableSteps(run.steps.slice(0, run.diedAfter).filter(({ side }) => side === 'a')).length;
   const together = durableSteps(whole.steps)
     .slice(Math.max(0, done - 1))
@@ -29,12 +29,12 @@ export function evidenceOfCrash({ run, whole }: { readonly run: Run; readonly wh
   return { calls, tables: tablesOf(calls, [whole], subject), isCrash: true, ...(subject.isSqlite && { isSqlite: true }) };
 }
 
-function callOf(side: Side, run: Run, serial: readonly Run[], { names }: Subject, isBlamed: (step: Step) => boolean): SeenCall {
+function callOf(side: Side, run: Run, serial: readonly Run[], { names }: EvidenceContext, isBlamed: (step: Step) => boolean): ObservedCall {
   const stepsIn = ({ steps }: Run) => steps.filter((step) => step.side === side);
   const refused = serial.filter(({ answers }) => isError(answers[side]));
   return {
     name: names[side],
-    steps: stepsIn(run).flatMap((step) => seenStep(step, isBlamed(step))),
+    steps: stepsIn(run).flatMap((step) => stepEvidence(step, isBlamed(step))),
     isRefusedSecond: refused.some(({ order }) => order?.[1] === side),
     writesAndFails: refused.some((each) => durableSteps(stepsIn(each)).some(({ step }) => step.store === 'sql')),
   };
@@ -43,16 +43,16 @@ function callOf(side: Side, run: Run, serial: readonly Run[], { names }: Subject
 export const isError = (answer: Answer | undefined): boolean =>
   answer !== undefined && 'value' in answer && /^(?:\{"tuple":\[)?\{"atom":":error"\}/.test(JSON.stringify(answer.value));
 
-function doingOf({ store, effect, label }: Step): SeenStep['does'] | undefined {
+function operationKindOf({ store, effect, label }: Step): ObservedStep['does'] | undefined {
   if (store === 'mail' || store === 'provider' || store === 'pubsub') return effect === 'read' ? undefined : 'effect';
   if (store !== 'sql' || effect === 'message') return undefined;
   if (effect !== 'write') return effect;
   return label.startsWith('INSERT') ? 'insert' : label.startsWith('DELETE') ? 'delete' : 'update';
 }
 
-function seenStep(step: Step, isBlamed: boolean): readonly SeenStep[] {
+function stepEvidence(step: Step, isBlamed: boolean): readonly ObservedStep[] {
   const { tables = [], stack, transaction, argument, uses = [], source } = step;
-  const does = doingOf(step);
+  const does = operationKindOf(step);
   if (!does) return [];
   return [
     {
@@ -62,26 +62,26 @@ function seenStep(step: Step, isBlamed: boolean): readonly SeenStep[] {
       isInTransaction: transaction !== undefined,
       ...(argument !== undefined && { argument: { index: argument, fields: uses.flatMap(({ field }) => field ?? []) } }),
       ...(source && { conditions: conditionsOf(source) }),
-      ...(source && expectsSeveral(source) && { expectsSeveral: true }),
+      ...(source && expectsSeveralRows(source) && { expectsSeveral: true }),
       ...(isBlamed && { isBlamed }),
     },
   ];
 }
 
 /** Strips the `Repo:` prefix that table names have when there are several databases. SQL statements do not use it. */
-const inStatements = (name: string): string => name.slice(name.indexOf(':') + 1);
+const stripRepoPrefix = (name: string): string => name.slice(name.indexOf(':') + 1);
 
 /** The first of `runs` is the one that failed. */
-function tablesOf(calls: readonly SeenCall[], runs: readonly Run[], subject: Subject): Evidence['tables'] {
+function tablesOf(calls: readonly ObservedCall[], runs: readonly Run[], subject: EvidenceContext): Evidence['tables'] {
   const all = subject.tables();
-  const named = all.filter(({ name }) => calls.some(({ steps }) => steps.some(({ tables }) => tables.includes(inStatements(name)))));
+  const named = all.filter(({ name }) => calls.some(({ steps }) => steps.some(({ tables }) => tables.includes(stripRepoPrefix(name)))));
   const parents = all.filter(({ name }) => named.some(({ foreignKeys }) => foreignKeys.some(({ table }) => table === name)));
-  return Object.fromEntries([...new Set([...named, ...parents])].map((table) => [inStatements(table.name), seenTable(table, runs)]));
+  return Object.fromEntries([...new Set([...named, ...parents])].map((table) => [stripRepoPrefix(table.name), tableEvidence(table, runs)]));
 }
 
-function seenTable({ name, primaryKey, foreignKeys, unbounded }: Table, runs: readonly Run[]): SeenTable {
+function tableEvidence({ name, primaryKey, foreignKeys, unbounded }: Table, runs: readonly Run[]): ObservedTable {
   const keyOf = (row: Row) => JSON.stringify(primaryKey.length > 0 ? primaryKey.map((column) => row[column]) : row);
-  const changed: Record<string, SeenTable['changed'][string]> = {};
+  const changed: Record<string, ObservedTable['changed'][string]> = {};
   const inserted = runs.map(({ before, rows }) => {
     const earlier = new Map(before[name]?.map((row) => [keyOf(row), row]));
     for (const row of rows[name] ?? []) {
@@ -90,13 +90,13 @@ function seenTable({ name, primaryKey, foreignKeys, unbounded }: Table, runs: re
     }
     return rows[name]?.filter((row) => !earlier.has(keyOf(row))) ?? [];
   });
-  const twins = twinsOf(inserted[0] ?? [], runs[0]?.before[name] ?? []);
-  const serial = inserted.flatMap((rows, at) => (runs[at]?.order && twinsOf(rows, [])) || []).map(({ columns }) => columns);
+  const twins = findDuplicateRows(inserted[0] ?? [], runs[0]?.before[name] ?? []);
+  const serial = inserted.flatMap((rows, at) => (runs[at]?.order && findDuplicateRows(rows, [])) || []).map(({ columns }) => columns);
   const [key, ...more] = primaryKey;
   return {
     ...(key !== undefined && more.length === 0 && { key }),
     references: Object.fromEntries(
-      foreignKeys.flatMap(({ columns, table }) => (columns.length === 1 ? [[columns[0], inStatements(table)]] : [])),
+      foreignKeys.flatMap(({ columns, table }) => (columns.length === 1 ? [[columns[0], stripRepoPrefix(table)]] : [])),
     ),
     changed,
     ...(unbounded && { unbounded }),
@@ -107,13 +107,13 @@ function seenTable({ name, primaryKey, foreignKeys, unbounded }: Table, runs: re
 const kindOf = (value: string) => (/^-?\d+(?:\.\d+)?$/.test(value) ? 'number' : /^\d{4}-\d\d-\d\d/.test(value) ? 'time' : 'other');
 
 /** Only this many inserted rows are searched for duplicates. A call that inserts more is a bulk import, with no single duplicate pair. */
-const mostInserted = 40;
+const maxRowsToPair = 40;
 
 /** Finds the two most similar inserted rows, and returns the columns in which they agree with each other and with the `earlier` rows. */
-function twinsOf(inserted: readonly Row[], earlier: readonly Row[]): SeenTable['twins'] {
+function findDuplicateRows(inserted: readonly Row[], earlier: readonly Row[]): ObservedTable['twins'] {
   const agreeing = (x: Row, y: Row) => Object.keys(x).filter((column) => x[column] === y[column]);
   const [best] = inserted
-    .slice(0, mostInserted)
+    .slice(0, maxRowsToPair)
     .flatMap((row, at, all) => all.slice(at + 1).map((other) => ({ row, columns: agreeing(row, other) })))
     .sort((x, y) => y.columns.length - x.columns.length);
   if (!best) return undefined;

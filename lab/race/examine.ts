@@ -4,29 +4,29 @@ import { earlyReadOf } from '../oracles/race/early-read';
 import { isHarmless, tiesOf } from '../oracles/race/harm';
 import { nodesAgree } from '../oracles/race/nodes-agree';
 import { outcomesOf, sides, tagOf } from '../oracles/race/outcome';
-import { createHider } from '../oracles/race/secrets';
-import type { Failed, FailureKind } from '../oracles/race/verdict';
-import { answersAre, isAccepted, isExcused, reasonsFor } from './accepted';
+import { createSecretMasker } from '../oracles/race/secrets';
+import type { FailedVerdict, FailureKind } from '../oracles/race/verdict';
+import { isAccepted, isDoubleSuccessJudged, isHarmlessFailure, reasonsFor } from './accepted';
 import { findEarlyRead } from './early-read';
 import { evidenceOfRace } from './evidence';
-import { describeFailure, describeTie, describeUnclear } from './failure';
+import { describeFailure, describeTie, describeUnclearDoubleSuccess } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
 import { ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
 import { firstSchedules, isMirrored, isOperation, type Schedule, sharesState, successors } from './search';
 import { describeEarlyRead, describeLockLeak } from './single-call-failure';
-import { LockLeft, orders, Trials } from './trials';
+import { LockLeakError, serialOrders, Trials } from './trials';
 
 export const defaultLimits: Limits = { steps: 500, schedules: 1000, rows: 10_000, callMs: 10_000 };
 
 /** Unless `switches` is set, a second context switch is explored only if that takes at most this many schedules. */
-const mostOptionalSchedules = 120;
+const maxOptionalSchedules = 120;
 /** Stores whose state is the same whichever node a call runs on. */
-const clusterWide: readonly Store[] = ['sql', 'redis', 'pubsub', 'lock', 'mail', 'provider'];
+const clusterWideStores: readonly Store[] = ['sql', 'redis', 'pubsub', 'lock', 'mail', 'provider'];
 
-const isInMemory = (step: Step): boolean => isOperation(step) && !clusterWide.includes(step.store);
+const isInMemory = (step: Step): boolean => isOperation(step) && !clusterWideStores.includes(step.store);
 
-export class NothingShared extends ScenarioError {}
+export class NoSharedStateError extends ScenarioError {}
 
 export class Examination {
   readonly failures: RaceFailure[] = [];
@@ -39,10 +39,10 @@ export class Examination {
   #excused: RaceFailure | undefined;
   #switches: number[] = [];
   /** The most harmful failure of an interleaving so far, and how it is reported. */
-  #worst: (Failed & { readonly reported: RaceFailure }) | undefined;
+  #worst: (FailedVerdict & { readonly reported: RaceFailure }) | undefined;
   readonly #explored: NodeCount[] = [];
   /** The first accepted failure of each kind. */
-  readonly #accepted = new Map<FailureKind, Failed>();
+  readonly #accepted = new Map<FailureKind, FailedVerdict>();
 
   /** `beforeRun` may throw to end the examination. */
   constructor(
@@ -74,7 +74,7 @@ export class Examination {
       switches,
       nodes: this.#explored,
       notes,
-      ...returnedIn(this.#trials.history.runs),
+      ...returnShapesOf(this.#trials.history.runs),
     };
   }
 
@@ -82,7 +82,7 @@ export class Examination {
     try {
       await this.#examine();
     } catch (error) {
-      if (!(error instanceof LockLeft) || this.scenario.accept?.includes('hangs')) throw error;
+      if (!(error instanceof LockLeakError) || this.scenario.accept?.includes('hangs')) throw error;
       this.#schedules++;
       this.failures.unshift(describeLockLeak(error.leak, error.run, this.scenario, this.stage));
     }
@@ -114,13 +114,13 @@ export class Examination {
     if (this.#unfollowed > this.#schedules)
       this.#trials.doubt ??= 'most schedules could not be followed: the calls take different steps each time';
     if (!sharesState(this.#trials.history.runs))
-      throw new NothingShared(
+      throw new NoSharedStateError(
         'the two calls share no state that Netsplit can pause. Race calls that use the same table, process or cache; if the state is in a dependency, add --pause-in NAME.',
       );
     // A call that counts failed attempts returns an error and still writes.
     const mayWrite = ({ effect }: Step) => effect === 'write' || (effect === 'message' && this.scenario.observe !== undefined);
     if (serial.every((run) => isRefusedFirst(run) && !run.steps.some(mayWrite)))
-      throw new NothingShared('both calls return an error even when they run first. Use a setup in which they succeed.');
+      throw new NoSharedStateError('both calls return an error even when they run first. Use a setup in which they succeed.');
   }
 
   async #checkSubscribers(serial: readonly Run[]): Promise<void> {
@@ -135,7 +135,7 @@ export class Examination {
   }
 
   async #serial(nodes: NodeCount): Promise<readonly Run[]> {
-    const runs = await this.#trials.inOrders(nodes, orders);
+    const runs = await this.#trials.inOrders(nodes, serialOrders);
     this.#trials.add(runs);
     this.#schedules += runs.length;
     return runs;
@@ -168,10 +168,10 @@ export class Examination {
         .sort()
         .join('\n'),
     );
-    if (before === after) throw new NothingShared('the second call writes nothing when it runs alone.');
+    if (before === after) throw new NoSharedStateError('the second call writes nothing when it runs alone.');
   }
 
-  #isAccepted(failed: Failed): boolean {
+  #isAccepted(failed: FailedVerdict): boolean {
     const accepted = isAccepted(this.scenario, failed);
     if (accepted && !this.#accepted.has(failed.kind)) {
       this.#accepted.set(failed.kind, failed);
@@ -193,7 +193,9 @@ export class Examination {
 
   async #explore(nodes: NodeCount): Promise<void> {
     const { a, b, optional, switches: asked } = this.scenario;
-    const serial = orders.flatMap((order) => this.#trials.history.runs.find((run) => run.nodes === nodes && run.order === order) ?? []);
+    const serial = serialOrders.flatMap(
+      (order) => this.#trials.history.runs.find((run) => run.nodes === nodes && run.order === order) ?? [],
+    );
     // A user-written setup fills only the first node's memory, so the nodes differ. A recorded setup only restores rows.
     const areNodesAlike = nodes === 1 || !this.#trials.touchesMemory || (a.kind === 'recorded' && isMirrored(serial));
     const isSymmetric = JSON.stringify(a) === JSON.stringify(b) && areNodesAlike;
@@ -201,7 +203,7 @@ export class Examination {
     let level = firstSchedules(isSymmetric ? serial.slice(0, 1) : serial);
     let switches = 0;
     const most = asked ?? (optional ? 1 : 2);
-    while (switches < most && !this.#isHarmFound() && (asked !== undefined || switches === 0 || level.length <= mostOptionalSchedules)) {
+    while (switches < most && !this.#isHarmFound() && (asked !== undefined || switches === 0 || level.length <= maxOptionalSchedules)) {
       const next: Schedule[] = [];
       for (const [index, schedule] of level.entries()) {
         if (this.#schedules >= this.limits.schedules)
@@ -238,11 +240,11 @@ export class Examination {
     if (verdict.status === 'fail' && verdict.isOnlySubject)
       return this.#note(describeFailure('schedule', verdict, this.scenario, this.stage.names));
     if (verdict.status === 'fail') this.#noteUnclear(verdict);
-    const isWorse = ({ harm }: Failed) => harm > (this.#worst?.harm ?? 0);
+    const isWorse = ({ harm }: FailedVerdict) => harm > (this.#worst?.harm ?? 0);
     if (verdict.status === 'pass' || (verdict.status === 'fail' && (this.#isAccepted(verdict) || !isWorse(verdict)))) return;
-    if (verdict.status === 'fail' && isExcused(this.scenario, verdict) && (this.#worst || this.#excused)) return;
+    if (verdict.status === 'fail' && isHarmlessFailure(this.scenario, verdict) && (this.#worst || this.#excused)) return;
     const confirmed = await this.#trials.confirm(run, this.#worst?.harm ?? 0);
-    if (confirmed && isExcused(this.scenario, confirmed)) {
+    if (confirmed && isHarmlessFailure(this.scenario, confirmed)) {
       this.#excused = describeFailure('schedule', confirmed, this.scenario, this.stage.names);
       return this.#note(this.#excused);
     }
@@ -250,7 +252,7 @@ export class Examination {
     this.#report(confirmed);
   }
 
-  #report(worst: Failed): void {
+  #report(worst: FailedVerdict): void {
     const replaced = this.failures.findIndex((failure) => failure === this.#worst?.reported || failure === this.#excused);
     if (replaced >= 0) this.failures.splice(replaced, 1);
     const failure = describeFailure('schedule', worst, this.scenario, this.stage.names, [...this.#accepted.values()]);
@@ -260,8 +262,9 @@ export class Examination {
     this.failures.sort((x, y) => Number(x.severity === 'info') - Number(y.severity === 'info'));
   }
 
-  #noteUnclear(failed: Failed): void {
-    if (answersAre('unclear', this.scenario, failed)) this.#note(describeUnclear(failed, this.scenario, this.stage.names));
+  #noteUnclear(failed: FailedVerdict): void {
+    if (isDoubleSuccessJudged('unclear', this.scenario, failed))
+      this.#note(describeUnclearDoubleSuccess(failed, this.scenario, this.stage.names));
   }
 
   /** Adds an `info` failure, once per rule. It never becomes `#worst`, where it would hide other failures of equal harm. */
@@ -273,7 +276,7 @@ export class Examination {
    * Reports ordering ties (two rows with one position value), and excludes their columns from later comparisons. Returns whether there were
    * any.
    */
-  #ignoreTies(failed: Failed): boolean {
+  #ignoreTies(failed: FailedVerdict): boolean {
     const ties = tiesOf(this.#trials.history, failed.run);
     for (const tie of ties) {
       const name = `${tie.table}.${tie.column}`;
@@ -285,7 +288,7 @@ export class Examination {
   }
 }
 
-function returnedIn(runs: readonly Run[]): Pick<ScenarioResult, 'returned'> {
+function returnShapesOf(runs: readonly Run[]): Pick<ScenarioResult, 'returned'> {
   const { a, b } = runs.find(({ order }) => order === 'ab')?.answers ?? {};
   if (!a || !b || !('value' in a && 'value' in b)) return {};
   const shapeOf = (value: Term) => tagOf(value)?.replace('%{}', '%{...}') ?? 'a value';
@@ -304,7 +307,7 @@ function checkRunnable(serial: readonly Run[], names: Stage['names'], isRecorded
     if (!first || answers.some((answer) => 'value' in answer)) continue;
     throw new ScenarioError(
       'raised' in first
-        ? `${name} raises in every serial order. ${advice}\n\n    ${createHider(serial)(first.message)}`
+        ? `${name} raises in every serial order. ${advice}\n\n    ${createSecretMasker(serial)(first.message)}`
         : `${name} does not return.`,
     );
   }

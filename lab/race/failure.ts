@@ -1,23 +1,23 @@
 /** Builds the report for a confirmed failure: rule, message, location of the cause and steps. */
 
-import { shortened } from '../../core/text/words';
+import { truncateLine } from '../../core/text/words';
 import type { Place } from '../history/place';
 import type { Frame, Run, Side, Step } from '../history/race';
-import { hasWrongAmount, type Tie } from '../oracles/race/harm';
+import { hasWrongAmount, type OrderingTie } from '../oracles/race/harm';
 import { sides } from '../oracles/race/outcome';
-import { createHider, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
-import type { Failed } from '../oracles/race/verdict';
-import type { Excuse } from '../oracles/race/weigh';
-import { isExcused, reasonsFor, twoSuccesses } from './accepted';
+import { createSecretMasker, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
+import type { FailedVerdict } from '../oracles/race/verdict';
+import type { HarmlessReason } from '../oracles/race/weigh';
+import { isHarmlessFailure, judgeDoubleSuccess, reasonsFor } from './accepted';
 import { conflictsOf } from './conflicts';
 import { type Cause, causeOf, localWritesFirst, runsTransaction, type StaleRead, staleReadOf, writesFirst } from './culprit';
-import { isAction } from './own-code';
-import { type Accepted, raceFileOf } from './race-file';
+import { isAshAction } from './own-code';
+import { type AcceptedFailures, raceFileOf } from './race-file';
 import type { RaceFailure, ShownStep } from './reported';
 import type { Scenario } from './scenario';
 import { isOperation } from './search';
 
-type Names = Readonly<Record<Side, string>>;
+type CallNames = Readonly<Record<Side, string>>;
 type Oracle = 'nodes' | 'schedule';
 
 /**
@@ -26,15 +26,15 @@ type Oracle = 'nodes' | 'schedule';
  */
 export function describeFailure(
   oracle: Oracle,
-  failed: Failed,
+  failed: FailedVerdict,
   scenario: Scenario,
-  names: Names,
-  accepted: readonly Failed[] = [],
+  names: CallNames,
+  accepted: readonly FailedVerdict[] = [],
 ): RaceFailure {
   const { run, kind, harm } = failed;
   const { cause, ...evidence } = evidenceOf(oracle, failed, scenario, names);
   const { message, ...problem } =
-    oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, withChecks(evidence.calls, scenario));
+    oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, qualifyCallNames(evidence.calls, scenario));
   const failure = {
     ...problem,
     ...(isMinor(failed, scenario) && { severity: 'warning' as const }),
@@ -43,14 +43,17 @@ export function describeFailure(
     ...(hasWrongAmount(harm) && { differsInAmount: true as const }),
     ...evidence,
     ...(failed.bothSucceed && { conflicts: { ...evidence.conflicts, bothSucceed: true as const } }),
-    differences: [...failed.differences, ...exceptions(run)],
-    ...savedAs(scenario, evidence.calls, run, reasonsFor(accepted, kind)),
+    differences: [...failed.differences, ...exceptionLines(run)],
+    ...raceFileFields(scenario, evidence.calls, run, reasonsFor(accepted, kind)),
   };
-  if (failed.excuse && isExcused(scenario, failed)) return asInformation({ ...failure, message }, excuses[failed.excuse]);
-  return failed.isOnlySubject ? asInformation({ ...failure, message }, 'Each recipient gets as many mails as in a serial order.') : failure;
+  if (failed.excuse && isHarmlessFailure(scenario, failed))
+    return downgradeToInfo({ ...failure, message }, harmlessReasonTexts[failed.excuse]);
+  return failed.isOnlySubject
+    ? downgradeToInfo({ ...failure, message }, 'Each recipient gets as many mails as in a serial order.')
+    : failure;
 }
 
-const excuses: Readonly<Record<Excuse, string>> = {
+const harmlessReasonTexts: Readonly<Record<HarmlessReason, string>> = {
   toggle: 'Two calls that undo each other count as one, and nothing else differs.',
   record: 'The row too many only records the step.',
   merge: 'Each row is as one of the calls wanted it.',
@@ -62,25 +65,25 @@ const excuses: Readonly<Record<Excuse, string>> = {
  * Qualifies the call names. The write of a get-or-create is named with its check, without which it repeats in a serial order too. A call on
  * a similar row is marked, so that it does not read as a double submit.
  */
-function withChecks(names: Names, scenario: Scenario): Names {
+function qualifyCallNames(names: CallNames, scenario: Scenario): CallNames {
   const titled = (side: Side, call = scenario[side]) =>
     call.kind === 'recorded' && call.after ? `${names[side]} after ${call.after}` : names[side];
   return { a: titled('a'), b: scenario.derived === 'sibling' || scenario.derived === 'copy' ? 'itself on a similar row' : titled('b') };
 }
 
 /** Downgrades a failure to `info`, and drops its race file because the scenario passes. */
-function asInformation({ raceFile: _, raceFileWithheld: __, ...failure }: RaceFailure, why: string): RaceFailure {
+function downgradeToInfo({ raceFile: _, raceFileWithheld: __, ...failure }: RaceFailure, why: string): RaceFailure {
   return { ...failure, severity: 'info', rank: 0, message: `${failure.message} ${why}` };
 }
 
-export const ifLikely = (failure: RaceFailure, { unlikely }: Scenario): RaceFailure =>
-  unlikely === undefined ? failure : asInformation(failure, unlikely);
+export const downgradeIfUnlikely = (failure: RaceFailure, { unlikely }: Scenario): RaceFailure =>
+  unlikely === undefined ? failure : downgradeToInfo(failure, unlikely);
 
-export function savedAs(
+export function raceFileFields(
   scenario: Scenario,
-  names: Names,
+  names: CallNames,
   run: Run,
-  accepted?: Accepted,
+  accepted?: AcceptedFailures,
 ): Pick<RaceFailure, 'raceFile' | 'raceFileWithheld'> {
   const { setup } = scenario;
   const source = setup?.kind === 'recorded' && setup.source?.bind(setup, Object.keys(run.rows));
@@ -90,18 +93,23 @@ export function savedAs(
 }
 
 /** Whether the failure is only an extra mail, and so a warning. False if both calls succeeding is itself an error. */
-function isMinor(failed: Failed, scenario: Scenario): boolean {
+function isMinor(failed: FailedVerdict, scenario: Scenario): boolean {
   if (!failed.isOnlyMail) return false;
-  return !failed.bothSucceed || (scenario.accept === undefined && /harmless|unclear/.test(twoSuccesses(scenario, failed) ?? ''));
+  return !failed.bothSucceed || (scenario.accept === undefined && /harmless|unclear/.test(judgeDoubleSuccess(scenario, failed) ?? ''));
 }
 
 /** Reports two rows with the same ordering value as `info`. There is no race file, because it would pass. */
-export function describeTie({ table, column, value }: Tie, failed: Failed, scenario: Scenario, names: Names): RaceFailure {
+export function describeTie(
+  { table, column, value }: OrderingTie,
+  failed: FailedVerdict,
+  scenario: Scenario,
+  names: CallNames,
+): RaceFailure {
   const { cause, ...evidence } = evidenceOf('schedule', failed, scenario, names);
   return {
     rule: 'race-ordering-tie',
     severity: 'info',
-    message: `${racing(evidence.calls)}: two \`${table}\` rows get \`${column}\` ${value}, so their order is undefined.${cause}`,
+    message: `${racesWithText(evidence.calls)}: two \`${table}\` rows get \`${column}\` ${value}, so their order is undefined.${cause}`,
     rank: 0,
     ...evidence,
     differences: failed.differences.filter((line) => line.startsWith(`${table}.${column}`)),
@@ -109,7 +117,7 @@ export function describeTie({ table, column, value }: Tie, failed: Failed, scena
 }
 
 /** Reports as `info` that both calls succeed when the harm is unknown. There is no race file, because the scenario passes. */
-export function describeUnclear(failed: Failed, scenario: Scenario, names: Names): RaceFailure {
+export function describeUnclearDoubleSuccess(failed: FailedVerdict, scenario: Scenario, names: CallNames): RaceFailure {
   const { cause, ...evidence } = evidenceOf('schedule', failed, scenario, names);
   const { rule, message } = scheduleProblem(failed, evidence.calls);
   return {
@@ -122,7 +130,7 @@ export function describeUnclear(failed: Failed, scenario: Scenario, names: Names
   };
 }
 
-function evidenceOf(oracle: Oracle, { run, kind, written, lostIn }: Failed, scenario: Scenario, names: Names) {
+function evidenceOf(oracle: Oracle, { run, kind, written, lostIn }: FailedVerdict, scenario: Scenario, names: CallNames) {
   const steps = run.steps.filter(isOperation);
   const isRecorded = scenario.a.kind === 'recorded';
   const frames = (oracle === 'nodes' ? localWritesFirst(steps) : writesFirst(steps, isRecorded && run.nodes === 2)).flatMap(
@@ -149,19 +157,19 @@ function causeText({ read, write }: StaleRead, { frame, argument }: Cause, steps
   const when = write ? `by the time of \`${write.label}\`` : 'before the call returns';
   if (!argument && read.effect !== 'read')
     return `The other call runs between \`${read.label}\` here and ${write ? `\`${write.label}\`` : 'the next step'}.`;
-  if (!argument && isAction(frame.function)) return `In this action, \`${read.label}\` is stale ${when}.`;
+  if (!argument && isAshAction(frame.function)) return `In this action, \`${read.label}\` is stale ${when}.`;
   // The steps of an `Ecto.Multi` all point to the line that runs the transaction.
   if (!argument && runsTransaction(frame, steps)) return `This line runs a transaction whose \`${read.label}\` is stale ${when}.`;
   if (!argument) return `What is read here is stale ${when}.`;
   const loader = isRecorded ? 'Netsplit loads it before the call, as a caller would' : 'it is loaded before the call';
-  return `This ${isAction(frame.function) && !argument.field ? 'action' : 'line'} uses ${argument.field ? `\`${argument.field}\` of ` : ''}an argument that is stale ${when}: ${loader}.`;
+  return `This ${isAshAction(frame.function) && !argument.field ? 'action' : 'line'} uses ${argument.field ? `\`${argument.field}\` of ` : ''}an argument that is stale ${when}: ${loader}.`;
 }
 
 type Problem = Pick<RaceFailure, 'rule' | 'severity' | 'message'>;
 
-const racing = ({ a, b }: Names): string => `${a} races with ${a === b ? 'itself' : b}`;
+const racesWithText = ({ a, b }: CallNames): string => `${a} races with ${a === b ? 'itself' : b}`;
 
-function nodesProblem({ a, b }: Names): Problem {
+function nodesProblem({ a, b }: CallNames): Problem {
   const subject = a === b ? `${a} behaves` : `${a} and ${b} behave`;
   return {
     rule: 'race-nodes-differ',
@@ -170,11 +178,11 @@ function nodesProblem({ a, b }: Names): Problem {
   };
 }
 
-function scheduleProblem({ kind, bothSucceed, effect, run }: Failed, names: Names): Problem {
+function scheduleProblem({ kind, bothSucceed, effect, run }: FailedVerdict, names: CallNames): Problem {
   const problem = (rule: string, severity: Problem['severity'], what: string): Problem => ({
     rule,
     severity,
-    message: `${racing(names)}: ${what}.`,
+    message: `${racesWithText(names)}: ${what}.`,
   });
   if (bothSucceed)
     return problem(
@@ -202,13 +210,15 @@ export function shownStep({ side, node, process, label, uses, stack: [frame] }: 
   };
 }
 
-function exceptions(run: Run): readonly string[] {
-  const hide = createHider([run]);
+function exceptionLines(run: Run): readonly string[] {
+  const hide = createSecretMasker([run]);
   return sides.flatMap((side) => {
     const answer = run.answers[side];
     if (!answer || !('raised' in answer)) return [];
     const [frame] = answer.stack;
-    return [`call ${side}${frame ? ` at ${frame.path}:${frame.line}` : ''}: ${shortened(hide(answer.message.replace(/\s+/g, ' ')), 200)}`];
+    return [
+      `call ${side}${frame ? ` at ${frame.path}:${frame.line}` : ''}: ${truncateLine(hide(answer.message.replace(/\s+/g, ' ')), 200)}`,
+    ];
   });
 }
 

@@ -1,18 +1,18 @@
 /** Runs scenarios in parallel. A lane is a worker with its own nodes and scratch databases that runs one scenario at a time. */
-import type { Connections } from '../database/isolation';
+import type { ConnectionUsage } from '../database/isolation';
 import type { Machine } from '../nodes/machine';
 
 /** With fewer scenarios than this, a lane takes longer to start than it saves. */
 const scenariosPerLane = 20;
 /** Capped because the CLI judges the runs of all lanes on one thread. */
-const mostLanes = 4;
+const maxLanes = 4;
 const bytesPerLane = 1e9;
 
 /** Returns how many lanes to run. `connections` is the database server's usage with one lane running. */
-export function laneCount(scenarios: number, { cores, bytes }: Machine, connections?: Connections): number {
+export function laneCount(scenarios: number, { cores, bytes }: Machine, connections?: ConnectionUsage): number {
   // Leave half of the free connections to the server's other clients, such as another shard.
-  const served = connections ? 1 + connections.free / 2 / connections.own : mostLanes;
-  return Math.max(1, Math.floor(Math.min(mostLanes, cores, scenarios / scenariosPerLane, bytes / bytesPerLane, served)));
+  const served = connections ? 1 + connections.free / 2 / connections.own : maxLanes;
+  return Math.max(1, Math.floor(Math.min(maxLanes, cores, scenarios / scenariosPerLane, bytes / bytesPerLane, served)));
 }
 
 export class Lanes<Lane> {

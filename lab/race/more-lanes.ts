@@ -8,7 +8,7 @@ import { watchChanges } from './changes';
 import { type Lanes, laneCount } from './lanes';
 import { Runner } from './runner';
 
-interface Work {
+interface LaneWorkload {
   readonly lab: Lab;
   /** The first lane. */
   readonly runner: Runner;
@@ -19,7 +19,7 @@ interface Work {
 
 export async function addLanes(
   lanes: Lanes<Runner>,
-  { lab, runner, scenarios, dependencies }: Work,
+  { lab, runner, scenarios, dependencies }: LaneWorkload,
   { env, progress }: LabOptions,
 ): Promise<void> {
   if (laneCount(scenarios, thisMachine()) === 1) return;
@@ -30,7 +30,7 @@ export async function addLanes(
   if (count === 1) return progress?.('Running one scenario at a time, because PostgreSQL has few free connections');
   progress?.(`Running up to ${count} scenarios at a time`);
   for (const twin of Array.from({ length: count - 1 }, () => lab.twin()))
-    open(twin, dependencies).then(
+    openLane(twin, dependencies).then(
       (opened) => lanes.add(opened),
       (error: Error) => {
         if (!lab.signal.aborted) progress?.(`Running fewer scenarios at a time, because more nodes do not start: ${mask(error.message)}`);
@@ -39,7 +39,7 @@ export async function addLanes(
     );
 }
 
-async function open(twin: Lab, dependencies: readonly string[]): Promise<Runner> {
+async function openLane(twin: Lab, dependencies: readonly string[]): Promise<Runner> {
   const runner = await Runner.boot(twin);
   await runner.instrument(dependencies);
   await watchChanges(runner.nodes[0], twin);

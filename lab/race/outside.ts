@@ -4,26 +4,26 @@ import type { Rows, Step } from '../history/race';
 import { type NoArgument, request } from '../nodes/protocol';
 import type { Scenario } from './scenario';
 
-export interface Collected {
+export interface CollectedEffects {
   readonly rows: readonly { readonly table: string; readonly row: Rows[string][number] }[];
   /** The mock functions and HTTP requests that were called but had no stub. */
   readonly unanswered: readonly string[];
 }
 
 export const watchEffects = request<NoArgument, readonly { module: string; reason: string }[]>('Netsplit.Race.Effects', 'watch');
-export const collectEffects = request<{ nodes: readonly string[] }, Collected>('Netsplit.Race.Effects', 'collect');
+export const collectEffects = request<{ nodes: readonly string[] }, CollectedEffects>('Netsplit.Race.Effects', 'collect');
 
-const isJobs = (table: string): boolean => /(?:^|[.:])oban_jobs$/.test(table);
+const isObanJobsTable = (table: string): boolean => /(?:^|[.:])oban_jobs$/.test(table);
 
 /**
  * Adds the effects as pseudo-tables, and splits `oban_jobs` into one table per worker, whose primary key is added to `keys`. `ignore`
  * entries for `oban_jobs` apply to those tables too, and `mail` ignores all mail.
  */
-export function withEffects(rows: Rows, effects: Collected['rows'], ignore: readonly string[], keys: Record<string, string>): Rows {
+export function withEffects(rows: Rows, effects: CollectedEffects['rows'], ignore: readonly string[], keys: Record<string, string>): Rows {
   const all = new Map<string, Rows[string][number][]>();
   const add = (table: string, row: Rows[string][number]) => all.get(table)?.push(row) ?? all.set(table, [row]);
-  const others = Object.entries(rows).filter(([table]) => !isJobs(table) || ignore.includes(table));
-  for (const [table, jobs] of Object.entries(rows).filter(([name]) => isJobs(name) && !ignore.includes(name)))
+  const others = Object.entries(rows).filter(([table]) => !isObanJobsTable(table) || ignore.includes(table));
+  for (const [table, jobs] of Object.entries(rows).filter(([name]) => isObanJobsTable(name) && !ignore.includes(name)))
     for (const job of jobs) {
       const name = effectTable('job', job.worker ?? '');
       keys[name] = 'id';
@@ -34,7 +34,7 @@ export function withEffects(rows: Rows, effects: Collected['rows'], ignore: read
 }
 
 /** Drops the mailer's generated frames from a mail step, so that it points at the sender rather than at the mailer's `use` line. */
-export function atSender(step: Step): Step {
+export function dropMailerFrames(step: Step): Step {
   const sender =
     step.store === 'mail'
       ? step.stack.findIndex((frame) => !/\.(?:deliver(?:_many|_now|_later)?!?|instrument)\/\d$/.test(frame.function))
@@ -42,7 +42,7 @@ export function atSender(step: Step): Step {
   return sender > 0 ? { ...step, stack: step.stack.slice(sender) } : step;
 }
 
-export function whyUnanswered([name = '']: readonly string[], { a }: Scenario): string {
+export function missingStubMessage([name = '']: readonly string[], { a }: Scenario): string {
   const isRequest = name.includes(' ');
   const call = `a call ${isRequest ? 'requests' : 'uses the mock'} ${name}`;
   if (a.kind === 'recorded')

@@ -3,7 +3,7 @@ import type { Place } from '../history/place';
 import type { Run } from '../history/race';
 import { type NoArgument, request } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
-import type { Code, Scenario } from './scenario';
+import type { ApplicationCode, Scenario } from './scenario';
 
 /** A public function of the application. */
 export interface PublicFunction extends Place {
@@ -15,20 +15,23 @@ export interface PublicFunction extends Place {
   readonly writes: boolean;
 }
 
-const code = request<NoArgument, { modules: readonly string[]; functions: readonly PublicFunction[] }>('Netsplit.Record', 'code');
+const listPublicFunctions = request<NoArgument, { modules: readonly string[]; functions: readonly PublicFunction[] }>(
+  'Netsplit.Record',
+  'code',
+);
 
-export async function readCode(node: Pick<Vm, 'call'>): Promise<Code> {
-  const { modules, functions } = await node.call(code, {});
-  return { modules, writers: listed(functions.filter(({ writes }) => writes)) };
+export async function readCode(node: Pick<Vm, 'call'>): Promise<ApplicationCode> {
+  const { modules, functions } = await node.call(listPublicFunctions, {});
+  return { modules, writers: listInSourceOrder(functions.filter(({ writes }) => writes)) };
 }
 
 /** Formats a function as `Shop.buy/2`, or an Ash action as `Shop.Item.sell`. */
 export const withArity = (name: string, arity: number | null): string => (arity === null ? name : `${name}/${arity}`);
 
-export const isAction = (name: string): boolean => /\.\w+[?!]?$/.test(name);
+export const isAshAction = (name: string): boolean => /\.\w+[?!]?$/.test(name);
 
 /** Sorts functions by file and line. A function with default arguments is listed once, with its highest arity. */
-export function listed(functions: readonly PublicFunction[]): Code['writers'] {
+export function listInSourceOrder(functions: readonly PublicFunction[]): ApplicationCode['writers'] {
   const byArity = [...functions].sort((x, y) => (x.arity ?? 0) - (y.arity ?? 0));
   return [...new Map(byArity.map((found) => [`${found.name} ${found.line}`, found])).values()]
     .map(({ name, arity, path, line }) => ({ name: withArity(name, arity), path, line }))

@@ -6,7 +6,7 @@ import { clause } from '../source';
 import type { FailureKind, Scenario } from './scenario';
 
 /** The kinds of failure that a run saw and did not report, each with the reason. */
-export type Accepted = ReadonlyMap<FailureKind, string>;
+export type AcceptedFailures = ReadonlyMap<FailureKind, string>;
 
 /**
  * Returns `undefined` if part of the scenario has no source text. The file tests either the crash or the interleaving, not both, so that it
@@ -15,7 +15,7 @@ export type Accepted = ReadonlyMap<FailureKind, string>;
 export function raceFileOf(
   scenario: Scenario,
   names: Readonly<Record<Side, string>>,
-  accepted: Accepted = new Map(),
+  accepted: AcceptedFailures = new Map(),
 ): { name: string; text: string } | undefined {
   const { prelude, setup, a, b, observe, ignore = [], nodes = [], switches, pauseIn = [] } = scenario;
   const setupText = setup?.kind === 'recorded' ? setup.source?.() : setup?.text;

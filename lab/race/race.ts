@@ -11,14 +11,14 @@ import { Lanes } from './lanes';
 import { addLanes } from './more-lanes';
 import { functionCalled, functionsIn, readCode } from './own-code';
 import { fixRaces, type RaceTarget } from './proof/fix';
-import type { Finished } from './proof/judge';
-import { Sightings } from './proof/sightings';
+import type { FinishedRun } from './proof/judge';
+import { ObservationLog } from './proof/observations';
 import type { RaceReport, ScenarioResult } from './result';
 import { type RunOptions, runScenarios } from './run-scenarios';
 import { Runner, type Stage } from './runner';
 import { withSharedCauses } from './same-cause';
 import type { Plan, Scenario } from './scenario';
-import { screen } from './screen';
+import { screenDerivedPairs } from './screen';
 
 /**
  * Produces the scenarios of a run. In its context, `node` boots the nodes if needed and returns the first, and `warmUp` prepares them in
@@ -47,12 +47,12 @@ export interface RaceOptions extends LabOptions, RunOptions {
   /** One scenario at a time. */
   readonly serial?: boolean;
   /** Called after a complete run while its nodes are still up, to run further experiments. */
-  readonly afterwards?: (finished: Finished) => Promise<void>;
+  readonly afterwards?: (finished: FinishedRun) => Promise<void>;
   /** Chooses the findings of a finished run for which edits are tried. */
   readonly toFix?: ((report: RaceReport) => Promise<readonly RaceTarget[]>) | undefined;
 }
 
-const unknownOban =
+const unknownObanNote =
   'This version of Oban is not recognised. If it skips the lock of unique jobs in testing mode, a job that is inserted twice may be a false failure.';
 
 /** An abort during the scenarios resolves with the results so far. An earlier abort rejects. */
@@ -114,7 +114,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     await watchChanges(runner.nodes[0], lab);
     const code = plan.code ?? (await readCode(runner.nodes[0]));
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
-    if (!(await runner.enableObanLock())) notes.push(unknownOban);
+    if (!(await runner.enableObanLock())) notes.push(unknownObanNote);
     const lanes = new Lanes(runner);
     // Run in parallel only for recorded two-node scenarios. A user-written race may use and clear any shared store, and an application
     // raced on one node may not allow a second instance.
@@ -122,15 +122,15 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       await addLanes(lanes, { lab, runner, scenarios: scenarios.length, dependencies }, options);
     if (hasDerived) {
       options.progress?.('Trying pairs that no test makes');
-      const screened = await screen(scenarios, lanes, options);
+      const screened = await screenDerivedPairs(scenarios, lanes, options);
       scenarios = screened.scenarios;
       notes.push(...screened.notes);
       options.onEvent?.({ type: 'planned', root, scenarios });
     }
     const modules = new Set(code.modules);
-    const sightings = new Sightings();
+    const sightings = new ObservationLog();
     const watch = (stage: Stage, scenario: Scenario) =>
-      notingFunctions(sightings.watch(stage, scenario), scenario, modules, ran.get(scenario.id) ?? new Set());
+      trackFunctionsRun(sightings.watch(stage, scenario), scenario, modules, ran.get(scenario.id) ?? new Set());
     const examined = await runScenarios(lanes, scenarios, watch, options);
     notes.push(...lab.notices);
     const checked = coverageOf(plan, code.writers, { ...examined, functionsOf });
@@ -156,7 +156,7 @@ function budgetNotice({ runsTests }: Planner, { budgetMs, toFix, afterwards }: R
 }
 
 /** Adds to `ran` the functions of `modules` that the scenario runs. */
-function notingFunctions(stage: Stage, scenario: Scenario, modules: ReadonlySet<string>, ran: Set<string>): Stage {
+function trackFunctionsRun(stage: Stage, scenario: Scenario, modules: ReadonlySet<string>, ran: Set<string>): Stage {
   for (const name of Object.values(stage.names).flatMap((call) => functionCalled(call, scenario, modules))) ran.add(name);
   const run: Stage['run'] = async (request) => {
     const done = await stage.run(request);

@@ -1,12 +1,12 @@
 /** Examines the scenarios of a run within its time budget, and reports the progress. */
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
-import { metText } from '../history/fence';
+import { blockedAccessText } from '../history/fence';
 import { OutOfTime, type Stop, stopOf } from '../stop';
-import { Crashes } from './crashes';
+import { CrashChecker } from './crashes';
 import { timeLeft } from './estimate';
-import { defaultLimits, Examination, NothingShared } from './examine';
-import { ifLikely } from './failure';
+import { defaultLimits, Examination, NoSharedStateError } from './examine';
+import { downgradeIfUnlikely } from './failure';
 import { withFormattedFiles } from './formatted';
 import type { Lanes } from './lanes';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
@@ -39,16 +39,16 @@ export async function runScenarios(
     const limits: Limits = { ...defaultLimits, ...scenario.limits };
     const began = performance.now();
     let examination: Examination | undefined;
-    let crashes: Crashes | undefined;
+    let crashes: CrashChecker | undefined;
     let runs = 0;
     const met: string[] = [];
     const result = (status: Status, reason?: string): ScenarioResult => {
       const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
       const found = crashes?.addedTo(raced) ?? raced;
-      const summary = { ...found, failures: found.failures.map((failure) => ifLikely(failure, scenario)) };
+      const summary = { ...found, failures: found.failures.map((failure) => downgradeIfUnlikely(failure, scenario)) };
       // Discard the failures if the fence blocked an access, which may have caused any of them.
       if (met.length > 0 && status !== 'not-run') {
-        const why = `${metText(met)}. Stub that in this Mix environment, or run without --offline.`;
+        const why = `${blockedAccessText(met)}. Stub that in this Mix environment, or run without --offline.`;
         return {
           scenario,
           ...summary,
@@ -65,7 +65,7 @@ export async function runScenarios(
     const beforeRun = (): void => {
       const now = performance.now();
       if (now - start > budgetMs) throw new OutOfTime();
-      if (met.length > 0) throw new ScenarioError(metText(met));
+      if (met.length > 0) throw new ScenarioError(blockedAccessText(met));
       if (limits.scenarioMs !== undefined && now - began > limits.scenarioMs)
         throw new ScenarioError(`the scenario takes more than ${limits.scenarioMs / 1000} s.`);
       const waiting = Math.max(0, (scenarios.length - durations.length) / lanes.size - 1);
@@ -81,7 +81,7 @@ export async function runScenarios(
     try {
       await runner.watchFence((target) => met.push(target));
       const loaded = await stage(scenario, limits);
-      if (scenario.crashes) crashes = new Crashes(scenario, limits, beforeRun);
+      if (scenario.crashes) crashes = new CrashChecker(scenario, limits, beforeRun);
       if (scenario.crashes !== 'only') examination = new Examination(scenario, crashes?.watching(loaded) ?? loaded, limits, beforeRun);
       await examination?.run();
       await crashes?.run(loaded, stage);
@@ -93,7 +93,7 @@ export async function runScenarios(
       if (asked?.why === 'time-budget') stop ??= asked;
       else if (asked) stop = asked;
       else if (error instanceof ScenarioError)
-        return result(error instanceof NothingShared && scenario.isOfList ? 'skipped' : undecided, error.message);
+        return result(error instanceof NoSharedStateError && scenario.isOfList ? 'skipped' : undecided, error.message);
       else if (error instanceof LabError && durations.length > 0) stop = { why: 'error', message: error.message };
       else throw error;
       return result('not-run', stop.message);

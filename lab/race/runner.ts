@@ -1,15 +1,15 @@
 /** Runs single schedules of a scenario on the lab's nodes, each from a fresh state. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { shortened } from '../../core/text/words';
+import { truncateLine } from '../../core/text/words';
 import type { Snapshot, Table } from '../database/database';
 import { LabError } from '../error';
-import type { Answer, Frame, History, LeftLock, NodeCount, Rows, Run, Side, Step } from '../history/race';
+import type { Answer, Frame, History, LeakedLock, NodeCount, Rows, Run, Side, Step } from '../history/race';
 import type { Lab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import { sides } from '../oracles/race/outcome';
-import { atSender, collectEffects, watchEffects, whyUnanswered, withEffects } from './outside';
+import { collectEffects, dropMailerFrames, missingStubMessage, watchEffects, withEffects } from './outside';
 import { withArity } from './own-code';
 import type { Call, Limits, Scenario, Source } from './scenario';
 import { Tables } from './tables';
@@ -17,7 +17,7 @@ import { Tables } from './tables';
 /** An error that prevents judging one scenario. The run continues with the others. */
 export class ScenarioError extends LabError {}
 
-export interface Unpaused {
+export interface UninstrumentedModule {
   readonly module: string;
   readonly reason: string;
 }
@@ -47,7 +47,7 @@ export interface RunRequest {
   readonly lingerMs: number;
 }
 
-export interface Repeated {
+export interface RepeatResult {
   readonly successes: number;
   /** Why repeating stopped. `refused`: a call raised, returned an error or changed no row. `bound`: the count or time limit was reached. */
   readonly ending: 'refused' | 'bound' | 'timeout';
@@ -67,16 +67,16 @@ export interface Stage {
   wroteMemory(): boolean;
   run(request: RunRequest): Promise<Run>;
   /** Runs call `a` up to `most` times in a row, from the scenario's state. */
-  repeat?(nodes: NodeCount, most: number, withinMs?: number): Promise<Repeated>;
+  repeat?(nodes: NodeCount, most: number, withinMs?: number): Promise<RepeatResult>;
   /** Throws if the calls wrote to a table that is not compared. Call it before the scenario passes. */
   checkCompared(): void;
 }
 
-type Text = { text: string; quoted: string | undefined } | undefined;
-type Names = Partial<Record<Side, string | null>>;
-type Conducted = Pick<Run, 'steps' | 'answers' | 'followed'> &
-  Required<Pick<Run, 'jobs'>> & { died: boolean; left_locks: LeftLock[]; ending: 'returned' | 'timeout' | 'too_many_steps' };
-type Conduct = {
+type SourceText = { text: string; quoted: string | undefined } | undefined;
+type CallNames = Partial<Record<Side, string | null>>;
+type ScheduleResult = Pick<Run, 'steps' | 'answers' | 'followed'> &
+  Required<Pick<Run, 'jobs'>> & { died: boolean; left_locks: LeakedLock[]; ending: 'returned' | 'timeout' | 'too_many_steps' };
+type ScheduleRequest = {
   nodes: string[];
   calls: string[];
   prefix: readonly string[];
@@ -90,28 +90,28 @@ type Conduct = {
 };
 
 const init = request('Netsplit.Race', 'init');
-const instrument = request<{ dependencies: readonly string[] }, readonly Unpaused[]>('Netsplit.Race.Instrument', 'load');
+const instrument = request<{ dependencies: readonly string[] }, readonly UninstrumentedModule[]>('Netsplit.Race.Instrument', 'load');
 const enableObanLock = request<NoArgument, boolean>('Netsplit.Race.UniqueJobs', 'enable_lock');
 const watchJobs = request('Netsplit.Race.Retry', 'watch_jobs');
 const clean = request<NoArgument, { dirty: boolean; down: boolean }>('Netsplit.Race', 'clean');
 const begin = request<{ run: number; local_pauses: boolean; has_effects: boolean; by_line: boolean }>('Netsplit.Race', 'begin');
 const restore = request<{ code: string | undefined; environment: string | undefined }>('Netsplit.Race', 'restore');
 const syntaxError = request<{ text: string }, string | null>('Netsplit.Source', 'syntax_error');
-const compile = request<{ prelude: Text; setup: Text; parts: object; file: string }, { code: string; names: Names } | { error: string }>(
-  'Netsplit.Race.Program',
-  'compile',
-);
+const compile = request<
+  { prelude: SourceText; setup: SourceText; parts: object; file: string },
+  { code: string; names: CallNames } | { error: string }
+>('Netsplit.Race.Program', 'compile');
 const load = request<{ code: string; file: string | undefined }>('Netsplit.Race.Program', 'load');
 const setup = request<{ compiled: boolean; recorded: object; timeout: number }, Answer | null>('Netsplit.Race.Program', 'setup');
 const observe = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Program', 'observe');
 const observeMemory = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Memory', 'observe');
-const repeatCall = request<{ most: number; timeout: number; within: number | null }, Repeated>('Netsplit.Race.Program', 'repeat');
-const conduct = request<Conduct, Conducted>('Netsplit.Race.Conductor', 'run');
+const repeatCall = request<{ most: number; timeout: number; within: number | null }, RepeatResult>('Netsplit.Race.Program', 'repeat');
+const runSchedule = request<ScheduleRequest, ScheduleResult>('Netsplit.Race.Conductor', 'run');
 const lockWaits = request<{ count: number }>('Netsplit.Race.Conductor', 'lock_waits');
-const asksLockWaits = event<null>('race_lock_waits');
+const lockWaitsRequested = event<null>('race_lock_waits');
 
 /** The minimum timeout for a setup. Fixtures may hash passwords and load a lot of code. */
-const leastSetupMs = 60_000;
+const minSetupTimeoutMs = 60_000;
 
 export class Runner {
   #runs = 0;
@@ -138,7 +138,7 @@ export class Runner {
       ...LabNode[],
     ];
     const [first] = nodes;
-    first.on(asksLockWaits, () => {
+    first.on(lockWaitsRequested, () => {
       // Ignore errors: if the database or the node is gone, the run fails anyway.
       const count = lab.database?.lockWaits().catch(() => 0) ?? Promise.resolve(0);
       count.then((waits) => first.call(lockWaits, { count: waits })).catch(() => {});
@@ -150,8 +150,8 @@ export class Runner {
    * Inserts pause points into the project and these `ebin` directories, and returns the modules where that failed. The second node loads
    * what the first compiled.
    */
-  async instrument(dependencies: readonly string[]): Promise<readonly Unpaused[]> {
-    let unpaused: readonly Unpaused[] = [];
+  async instrument(dependencies: readonly string[]): Promise<readonly UninstrumentedModule[]> {
+    let unpaused: readonly UninstrumentedModule[] = [];
     for (const node of this.nodes) unpaused = [...(await node.call(instrument, { dependencies })), ...(await node.call(watchEffects, {}))];
     return unpaused;
   }
@@ -227,7 +227,7 @@ export class Runner {
       await Promise.all(
         live.map((node) => node.call(begin, { run: id, local_pauses: localPauses, has_effects: hasEffects, by_line: !spansEdit })),
       );
-      const setupMs = Math.max(limits.callMs, leastSetupMs);
+      const setupMs = Math.max(limits.callMs, minSetupTimeoutMs);
       const failed = await first.call(setup, { compiled: names !== undefined, recorded, timeout: setupMs });
       if (failed)
         throw new ScenarioError(
@@ -237,7 +237,7 @@ export class Runner {
         );
     };
 
-    const repeat = async (nodes: NodeCount, most: number, withinMs?: number): Promise<Repeated> => {
+    const repeat = async (nodes: NodeCount, most: number, withinMs?: number): Promise<RepeatResult> => {
       await prepare({ nodes, restart: false, keepsMemory: true, localPauses: false });
       const repeated = await first.call(repeatCall, { most, timeout: limits.callMs, within: withinMs ?? null });
       if (repeated.ending === 'timeout') this.#running = 0;
@@ -260,7 +260,7 @@ export class Runner {
         late_commits: asked.commits === 'last',
         crash_after: crashAfter,
       };
-      const done = await first.call(conduct, { nodes, calls, serial, prefix: serial ? calls.slice(0, 1) : prefix, ...options });
+      const done = await first.call(runSchedule, { nodes, calls, serial, prefix: serial ? calls.slice(0, 1) : prefix, ...options });
       // Force a restart: processes that are still running may hold locks and connections.
       if (done.ending !== 'returned') this.#running = 0;
       if (done.ending === 'too_many_steps')
@@ -273,10 +273,10 @@ export class Runner {
         tables.afterCalls(done.steps.map((step): Step => this.#located(step))),
         hasEffects ? first.call(collectEffects, { nodes }) : undefined,
       ]);
-      if (effects?.unanswered.length) throw new ScenarioError(whyUnanswered(effects.unanswered, scenario));
+      if (effects?.unanswered.length) throw new ScenarioError(missingStubMessage(effects.unanswered, scenario));
       const found = effects
         ? {
-            steps: stored.steps.map(atSender),
+            steps: stored.steps.map(dropMailerFrames),
             before: withEffects(stored.before, [], ignore, tables.keys),
             rows: withEffects(stored.rows, effects.rows, ignore, tables.keys),
           }
@@ -327,7 +327,7 @@ export class Runner {
   }
 
   /** Compiles and loads the scenario's source parts, and returns the names of its calls. Returns `undefined` if no part is source text. */
-  async #compile(scenario: Scenario): Promise<Names | undefined> {
+  async #compile(scenario: Scenario): Promise<CallNames | undefined> {
     const parts = (['prelude', 'setup', 'a', 'b', 'observe'] as const).flatMap((name) => {
       const part = scenario[name];
       return part?.kind === 'source' ? [[name, part] as const] : [];
@@ -392,5 +392,5 @@ function checkSize(rows: Rows, limits: Limits): void {
 
 function nameOf(call: Call, compiled: string | null | undefined): string {
   if (call.kind === 'recorded') return withArity(`${call.module}.${call.function}`, call.arity);
-  return compiled ?? `\`${shortened(call.text.trim(), 30)}\``;
+  return compiled ?? `\`${truncateLine(call.text.trim(), 30)}\``;
 }

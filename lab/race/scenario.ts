@@ -135,7 +135,7 @@ export interface Scenario {
 }
 
 /** The application's own code, without its tests and Repos. */
-export interface Code {
+export interface ApplicationCode {
   readonly modules?: readonly string[];
   /** The public functions that write: to the database, or in a project without one to shared memory. */
   readonly writers: readonly (Place & { readonly name: string })[];
@@ -196,7 +196,7 @@ export interface Change {
 export interface Plan {
   readonly scenarios: readonly Scenario[];
   /** `code` and `writes` are set only for a plan from recorded tests. */
-  readonly code?: Code;
+  readonly code?: ApplicationCode;
   readonly writes?: readonly WriteGroup[];
   /** Functions that can write but changed no row in the tests, for the summary. */
   readonly unexercised?: readonly (Place & { readonly name: string })[];

@@ -2,10 +2,10 @@
  * Keeps a derived pair only if one of its calls can change what the other does, and finds the limits of repeated calls. That takes one or two serial runs
  * each, before any scenario is announced.
  */
-import { counted } from '../../core/text/words';
+import { countWithNoun } from '../../core/text/words';
 import type { History, Run, Side } from '../history/race';
 import type { LabOptions } from '../lab';
-import { changesOf, isValueChange, writtenIn } from '../oracles/race/changes';
+import { changesOf, isValueChange, rowChangesIn } from '../oracles/race/changes';
 import { outcomesOf, sides } from '../oracles/race/outcome';
 import { defaultLimits } from './examine';
 import type { Lanes } from './lanes';
@@ -14,7 +14,7 @@ import { type Runner, ScenarioError } from './runner';
 import type { Scenario } from './scenario';
 import { Trials } from './trials';
 
-export interface Screened {
+export interface ScreeningResult {
   readonly scenarios: readonly Scenario[];
   readonly notes: readonly string[];
 }
@@ -24,18 +24,20 @@ const shareOfBudget = 0.25;
 /** The time limit for repeating one call. A call can be slow with few statements, as when it hashes a password. */
 const repeatMs = 3000;
 
-export async function screen(
+export async function screenDerivedPairs(
   all: readonly Scenario[],
   lanes: Lanes<Runner>,
   { signal, budgetMs = Number.POSITIVE_INFINITY, status }: RunOptions & Pick<LabOptions, 'status'>,
-): Promise<Screened> {
+): Promise<ScreeningResult> {
   const start = performance.now();
   const derived = all.filter((scenario) => scenario.derived);
   const verdicts = await lanes.map(derived, async (scenario, runner) => {
     if (signal?.aborted || performance.now() - start > budgetMs * shareOfBudget) return undefined;
     status?.(`Trying pairs that no test makes: ${derived.indexOf(scenario) + 1} of ${derived.length}`);
     try {
-      return scenario.repeats ? await belowLimit(scenario, scenario.repeats, runner) : (await isContested(scenario, runner)) && scenario;
+      return scenario.repeats
+        ? await scenarioBelowLimit(scenario, scenario.repeats, runner)
+        : (await callsAffectEachOther(scenario, runner)) && scenario;
     } catch (error) {
       if (signal?.aborted) return undefined;
       if (error instanceof ScenarioError) return false;
@@ -58,15 +60,17 @@ export async function screen(
   const untried = verdicts.filter((verdict) => verdict === undefined).length;
   const [tried, kept] = [derived.length - untried, contested.size];
   const notes = [
-    ...(tried > 0 ? [`Of ${counted(tried, 'pair')} that no test makes, kept ${kept} in which one call changes what the other does.`] : []),
-    ...(untried > 0 ? [`Not tried within the time budget: ${counted(untried, 'pair')} that no test makes.`] : []),
+    ...(tried > 0
+      ? [`Of ${countWithNoun(tried, 'pair')} that no test makes, kept ${kept} in which one call changes what the other does.`]
+      : []),
+    ...(untried > 0 ? [`Not tried within the time budget: ${countWithNoun(untried, 'pair')} that no test makes.`] : []),
   ];
   return { scenarios, notes };
 }
 
 const nodesOf = (scenario: Scenario) => (scenario.nodes?.includes(2) === false ? 1 : 2);
 
-async function isContested(scenario: Scenario, runner: Runner): Promise<boolean> {
+async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise<boolean> {
   const limits = { ...defaultLimits, ...scenario.limits };
   const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, () => {});
   [trials.localPauses, trials.keepsMemory] = [false, true];
@@ -89,7 +93,7 @@ async function isContested(scenario: Scenario, runner: Runner): Promise<boolean>
 }
 
 /** Repeats the call until it is refused. Returns the scenario with the rows that leave room for one more call. */
-async function belowLimit({ repeats: _, ...scenario }: Scenario, most: number, runner: Runner): Promise<Scenario | false> {
+async function scenarioBelowLimit({ repeats: _, ...scenario }: Scenario, most: number, runner: Runner): Promise<Scenario | false> {
   const { setup } = scenario;
   const { repeat } = await runner.stage(scenario, { ...defaultLimits, ...scenario.limits });
   if (!repeat || setup?.kind !== 'recorded' || !setup.withRows) return false;
@@ -124,7 +128,7 @@ export function dependsOnOrder(history: History): boolean {
   if (loser === undefined || losers.length === 2) return loser !== undefined;
   // An update that merely finds its row deleted does not count: no business rule links the two calls.
   const run = asSecond[loser];
-  const deletes = writtenIn(run, history).some((change) => !isValueChange(change) && change.got < change.wanted);
+  const deletes = rowChangesIn(run, history).some((change) => !isValueChange(change) && change.got < change.wanted);
   return !(deletes && /^(?:nil$|\{:error, :not_found\}|\*\* \([\w.]*(?:NoResults|NotFound|Stale))/.test(outcomes.of(run).answers[loser]));
 }
 

@@ -1,11 +1,11 @@
 /** Describes the failures that one call causes by itself: a leaked session lock, and a reload before the commit. */
 import type { Frame, Run } from '../history/race';
-import { weights } from '../oracles/race/harm';
+import { harmWeights } from '../oracles/race/harm';
 import type { LockLeak } from '../oracles/race/left-lock';
 import { maskSource } from '../oracles/race/secrets';
 import type { EarlyRead } from './early-read';
-import { savedAs, shownStep } from './failure';
-import type { Accepted } from './race-file';
+import { raceFileFields, shownStep } from './failure';
+import type { AcceptedFailures } from './race-file';
 import type { RaceFailure } from './reported';
 import type { Stage } from './runner';
 import type { Scenario } from './scenario';
@@ -21,12 +21,12 @@ export function describeLockLeak({ side, stack, waiter }: LockLeak, run: Run, sc
     message: `${shown.calls[side]} leaves a session advisory lock on a pooled connection, so ${harm}.`,
     remedy: 'Use `pg_advisory_xact_lock` in a transaction, or lock and unlock inside one `Repo.checkout/2`, with the unlock in `after`.',
     differences: [`pg_locks: the connection of call ${side} is back in the pool and still holds the lock`],
-    rank: -weights.hangs,
+    rank: -harmWeights.hangs,
     ...shown,
   };
 }
 
-export function describeEarlyRead(early: EarlyRead, scenario: Scenario, { names }: Stage, accepted: Accepted): RaceFailure {
+export function describeEarlyRead(early: EarlyRead, scenario: Scenario, { names }: Stage, accepted: AcceptedFailures): RaceFailure {
   const { run, table, read, commit, differences } = early;
   const earlier = run.steps.slice(0, run.steps.indexOf(read));
   // The message that woke the reader is the last one before the reader was first ready.
@@ -44,14 +44,14 @@ export function describeEarlyRead(early: EarlyRead, scenario: Scenario, { names 
     message: `${shown.calls[commit.side]} races with ${reader}, which reads \`${table}\` before the commit and keeps the old value.`,
     remedy: `${message ? 'Send the message' : 'Start that work'} after the outermost transaction has returned.`,
     differences,
-    rank: -weights.value,
+    rank: -harmWeights.value,
     ...shown,
   };
 }
 
-function shownRun(run: Run, stack: readonly Frame[], scenario: Scenario, names: Stage['names'], accepted?: Accepted) {
+function shownRun(run: Run, stack: readonly Frame[], scenario: Scenario, names: Stage['names'], accepted?: AcceptedFailures) {
   const { path, line } = stack.find(({ own }) => own) ?? stack[0] ?? scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 };
   const calls = { a: maskSource(names.a), b: maskSource(names.b) };
   const steps = run.steps.filter(isOperation).map(shownStep);
-  return { place: { path, line }, nodes: run.nodes, calls, steps, ...savedAs(scenario, calls, run, accepted) };
+  return { place: { path, line }, nodes: run.nodes, calls, steps, ...raceFileFields(scenario, calls, run, accepted) };
 }

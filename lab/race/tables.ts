@@ -1,5 +1,5 @@
 /** Reads the tables before and after the calls in each run of a scenario, including tables that the setup or the calls create. */
-import type { Created, Database, Uncompared } from '../database/database';
+import type { CreatedObject, Database, UncomparedTable } from '../database/database';
 import { stableNames } from '../database/generated-names';
 import type { Rows, Run, Step } from '../history/race';
 
@@ -7,11 +7,11 @@ export class Tables {
   /** Each table's primary key column, for `History.keys`. Grows as runs create tables. */
   readonly keys: Record<string, string> = {};
   /** The relations that the calls wrote to but that the lab neither compares nor restores, by name. */
-  readonly uncompared = new Map<string, Uncompared>();
-  #first: readonly Created[] | undefined;
-  #afterSetup: readonly Created[] = [];
+  readonly uncompared = new Map<string, UncomparedTable>();
+  #first: readonly CreatedObject[] | undefined;
+  #afterSetup: readonly CreatedObject[] = [];
   #before: Rows | undefined;
-  #versions: readonly Uncompared[] = [];
+  #versions: readonly UncomparedTable[] = [];
 
   /** `isSetupFixed` means that the setup leaves the same rows in every run, so they can be cached. */
   constructor(

@@ -7,18 +7,18 @@ import { type LockLeak, lockLeakOf } from '../oracles/race/left-lock';
 import { nodesAgree } from '../oracles/race/nodes-agree';
 import { outcomesOf, sides } from '../oracles/race/outcome';
 import { serializable } from '../oracles/race/serializable';
-import type { Failed, Verdict } from '../oracles/race/verdict';
+import type { FailedVerdict, Verdict } from '../oracles/race/verdict';
 import { type RunRequest, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
 
-export const orders = ['ab', 'ba'] as const;
+export const serialOrders = ['ab', 'ba'] as const;
 
-const replays = 3;
+const confirmationReplays = 3;
 /** How long a replay waits for timers, so that eventually consistent state is not reported as a failure. */
 const lingerMs = 200;
 
 /** Thrown when a run leaks a session lock. Such a run cannot be compared with others, but is a failure in itself. */
-export class LockLeft extends ScenarioError {
+export class LockLeakError extends ScenarioError {
   constructor(
     name: string,
     readonly leak: LockLeak,
@@ -76,7 +76,7 @@ export class Trials {
     const memory = { keepsMemory: this.keepsMemory, localPauses: this.localPauses };
     const run = await this.stage.run({ ...request, ...memory, spansEdit: this.spansEdit, restart, lingerMs: lingers ? lingerMs : 0 });
     const leak = lockLeakOf(run);
-    if (leak) throw new LockLeft(this.stage.names[leak.side], leak, run);
+    if (leak) throw new LockLeakError(this.stage.names[leak.side], leak, run);
     const stuck = request.order !== undefined && sides.find((side) => 'timeout' in (run.answers[side] ?? {}));
     if (stuck)
       throw new ScenarioError(
@@ -102,9 +102,9 @@ export class Trials {
    * Confirms a suspected failure by replaying its schedule. Serial runs before and after the replays reveal nondeterministic values, even
    * if the clock crosses a boundary in between. Skips a suspect that is no worse than `knownHarm`.
    */
-  async confirm(suspect: Run, knownHarm: number): Promise<Failed | undefined> {
+  async confirm(suspect: Run, knownHarm: number): Promise<FailedVerdict | undefined> {
     const { nodes } = suspect;
-    const earlier = await this.inOrders(nodes, orders, true);
+    const earlier = await this.inOrders(nodes, serialOrders, true);
     this.add(earlier);
     const suspicion = await this.judge(suspect);
     if (suspicion.status === 'pass' || (suspicion.status === 'fail' && suspicion.harm <= knownHarm)) return undefined;
@@ -112,9 +112,9 @@ export class Trials {
     const prefix = suspect.steps.map(({ actor }) => actor);
     const isHang = sides.some((side) => 'timeout' in (suspect.answers[side] ?? {}));
     const again: Run[] = [];
-    while (again.length < (isHang ? 1 : replays)) again.push(await this.run({ nodes, prefix }, true));
+    while (again.length < (isHang ? 1 : confirmationReplays)) again.push(await this.run({ nodes, prefix }, true));
     const kept = this.#history.runs.filter((run) => run.nodes !== nodes);
-    const later = await this.inOrders(nodes, orders, true);
+    const later = await this.inOrders(nodes, serialOrders, true);
     this.forget();
     this.add([...kept, ...earlier, ...later]);
     // Run each call alone too, which shows whether an update was lost.
@@ -139,7 +139,7 @@ export class Trials {
     const keptMemory = this.keepsMemory;
     this.keepsMemory = false;
     const rounds: Run[][] = [[], []];
-    for (const nodes of [1, 2] as const) for (const round of rounds) round.push(...(await this.inOrders(nodes, orders, true)));
+    for (const nodes of [1, 2] as const) for (const round of rounds) round.push(...(await this.inOrders(nodes, serialOrders, true)));
     this.keepsMemory = keptMemory;
     const quick = this.#history.runs;
     this.forget();

@@ -1,7 +1,7 @@
 /** Judges the harm when two recorded calls both succeed and leave valid rows, although every serial order rejects one. */
-import type { Touched } from '../oracles/race/changes';
+import type { ModifiedRow } from '../oracles/race/changes';
 import { isId } from '../oracles/race/outcome';
-import { enumeration, type Successes } from '../oracles/race/successes';
+import { type DoubleSuccess, nonAmountColumnPattern } from '../oracles/race/successes';
 import { holdsAmount } from '../oracles/race/weigh';
 import type { RecordedCall, Scenario } from './scenario';
 
@@ -12,11 +12,17 @@ import type { RecordedCall, Scenario } from './scenario';
  * - `unclear`: for example, it looks harmless but the row holds an amount, like a prize collected twice.
  * `hasHistory` means that each call inserted an audit row.
  */
-export function judgeSuccesses(a: RecordedCall, b: RecordedCall, derived: Scenario['derived'], successes: Successes, hasHistory: boolean) {
+export function judgeSuccesses(
+  a: RecordedCall,
+  b: RecordedCall,
+  derived: Scenario['derived'],
+  successes: DoubleSuccess,
+  hasHistory: boolean,
+) {
   const { touched, winner, takesAmount, given } = successes;
-  if (takesAmount || touched.some((row) => handsOut(row, given.plain))) return 'harmful';
-  if ((winner === 'unseen' || winner === 'credit') && isLink(touched)) return 'unclear';
-  if (touched.some((row) => [a, b].every((call) => isCode(row, call) || isPicked(row, call, given.all)))) return 'harmful';
+  if (takesAmount || touched.some((row) => returnsStoredValue(row, given.plain))) return 'harmful';
+  if ((winner === 'unseen' || winner === 'credit') && consumesOwnedToken(touched)) return 'unclear';
+  if (touched.some((row) => [a, b].every((call) => redeemsCode(row, call) || claimsUnspecifiedRow(row, call, given.all)))) return 'harmful';
   if (isNamedForSpending([a, b], successes)) return 'harmful';
   // A double delete is harmless: in a serial order the second one merely finds nothing.
   if (touched.length > 0 && touched.every(({ after }) => !after)) return 'harmless';
@@ -29,15 +35,15 @@ export function judgeSuccesses(a: RecordedCall, b: RecordedCall, derived: Scenar
   return touched.some(({ before }) => holdsAmount(withoutIds(before))) ? 'unclear' : 'harmless';
 }
 
-const withoutIds = (row: Touched['before']) => Object.fromEntries(Object.entries(row).filter(([, value]) => !isId(value)));
+const withoutIds = (row: ModifiedRow['before']) => Object.fromEntries(Object.entries(row).filter(([, value]) => !isId(value)));
 
 /**
  * Whether a call returns a value stored in the row, such as a code or an amount. Ignores 0 and 1 (row counts), and results that contain the
  * key (the row itself).
  */
-function handsOut({ key, before, after = before, columns }: Touched, given: readonly string[]): boolean {
+function returnsStoredValue({ key, before, after = before, columns }: ModifiedRow, given: readonly string[]): boolean {
   const isHeld = ([column, value]: readonly [string, string]) =>
-    !columns.includes(column) && given.includes(value) && !/^[01]$/.test(value) && !enumeration.test(column);
+    !columns.includes(column) && given.includes(value) && !/^[01]$/.test(value) && !nonAmountColumnPattern.test(column);
   return !given.includes(key ?? '') && Object.entries(after).some(isHeld);
 }
 
@@ -45,52 +51,52 @@ function handsOut({ key, before, after = before, columns }: Touched, given: read
  * Whether the calls delete a token and update its owner, as a confirmation link does. The effect is then in the rows, and happened only
  * once.
  */
-function isLink(touched: readonly Touched[]): boolean {
-  const isOwned = ({ before }: Touched) => touched.some(({ after, key = '' }) => after && Object.values(before).includes(key));
+function consumesOwnedToken(touched: readonly ModifiedRow[]): boolean {
+  const isOwned = ({ before }: ModifiedRow) => touched.some(({ after, key = '' }) => after && Object.values(before).includes(key));
   const deleted = touched.filter(({ after }) => !after);
-  return deleted.length > 0 && deleted.every((row) => isOwned(row) && !spendable.test(row.table));
+  return deleted.length > 0 && deleted.every((row) => isOwned(row) && !spendableTablePattern.test(row.table));
 }
 
 /** Whether a value is a one-way marker (a boolean, a time or NULL) rather than one of several statuses. */
-const isMark = (value: string | undefined): boolean => /^(?:NULL|true|false|\d{4}-\d\d-\d\d.*)$/.test(value ?? '');
-const setsStatus = ({ before, after, columns }: Touched): boolean =>
-  columns.some((name) => before[name] !== 'NULL' && !isMark(after?.[name]));
+const isOneWayMarker = (value: string | undefined): boolean => /^(?:NULL|true|false|\d{4}-\d\d-\d\d.*)$/.test(value ?? '');
+const setsStatus = ({ before, after, columns }: ModifiedRow): boolean =>
+  columns.some((name) => before[name] !== 'NULL' && !isOneWayMarker(after?.[name]));
 
 const literalsOf = ({ text = '', parameters = text }: RecordedCall): readonly string[] =>
   parameters.match(/"(?:[^"\\]|\\.)*"|<<[\d, ]+>>|\b\d+\b/g) ?? [];
 const hasLiteral = (call: RecordedCall, value: string): boolean => literalsOf(call).some((text) => text === value || text === `"${value}"`);
 /** A longer string is assumed to be a generated link token, which only its recipient can use twice. */
-const longestCode = 20;
+const maxCodeLength = 20;
 
 /**
  * Whether the call presents a code instead of the row's id, and the row is then deleted or marked as used. The code may be stored as a
  * hash.
  */
-function isCode(row: Touched, call: RecordedCall): boolean {
+function redeemsCode(row: ModifiedRow, call: RecordedCall): boolean {
   const { key, after, columns } = row;
   if ((key !== undefined && /^\d+$|^[\da-f-]{36}$/.test(key) && hasLiteral(call, key)) || setsStatus(row)) return false;
   const isStored = (text: string) => columns.some((column) => after?.[column] === text);
   const texts = literalsOf(call).flatMap((literal) => (/^\d/.test(literal) ? [] : [literal.replace(/^"|"$/g, '')]));
   const isGone = !after || columns.some((column) => after[column] === 'NULL');
-  return texts.some((text) => !isId(text) && !isStored(text) && (isGone || text.length <= longestCode));
+  return texts.some((text) => !isId(text) && !isStored(text) && (isGone || text.length <= maxCodeLength));
 }
 
 /** Whether the call returns a row that its arguments do not identify, as when two workers claim the same job. */
-function isPicked({ key, before }: Touched, call: RecordedCall, given: readonly string[]): boolean {
+function claimsUnspecifiedRow({ key, before }: ModifiedRow, call: RecordedCall, given: readonly string[]): boolean {
   const isTold =
-    literalsOf(call).some((text) => text.length > longestCode) || Object.values(before).some((value) => hasLiteral(call, value));
+    literalsOf(call).some((text) => text.length > maxCodeLength) || Object.values(before).some((value) => hasLiteral(call, value));
   return call.text !== undefined && !isTold && key !== undefined && given.includes(key);
 }
 
-const words = (alternatives: string): RegExp => new RegExp(`(?<![a-z])(?:${alternatives})(?![a-z])`, 'i');
-const spending = words('(?<!last_)used|redeem(?:ed)?|consumed?|claim(?:ed)?|spen[dt]|reserved?|locked');
-const spendable = words('vouchers?|coupons?|codes?|otps?');
+const wholeWordPattern = (alternatives: string): RegExp => new RegExp(`(?<![a-z])(?:${alternatives})(?![a-z])`, 'i');
+const spendingWordPattern = wholeWordPattern('(?<!last_)used|redeem(?:ed)?|consumed?|claim(?:ed)?|spen[dt]|reserved?|locked');
+const spendableTablePattern = wholeWordPattern('vouchers?|coupons?|codes?|otps?');
 
 /**
  * Whether function, error, column or table names suggest spending something. Only names distinguish redeeming a voucher by id from
  * publishing a post, and they can only raise the harm.
  */
-function isNamedForSpending(calls: readonly RecordedCall[], { touched, refusals }: Successes): boolean {
+function isNamedForSpending(calls: readonly RecordedCall[], { touched, refusals }: DoubleSuccess): boolean {
   const reasons = refusals.flatMap(
     (answer) => /^(?:\{:ok, )?(?:\{:error, )?(?:%Ash[\w.]+\{errors: \[)?(:\w+|"[^"]*")/.exec(answer)?.[1] ?? [],
   );
@@ -98,9 +104,9 @@ function isNamedForSpending(calls: readonly RecordedCall[], { touched, refusals 
     columns.flatMap((name) => (after?.[name] === 'NULL' ? [] : [name, /^\w*$/.exec(after?.[name] ?? '')?.[0] ?? ''])),
   );
   return (
-    calls.every((call) => spending.test(call.function)) ||
-    [...reasons, ...set].some((text) => spending.test(text)) ||
-    touched.some(({ table }) => spendable.test(table))
+    calls.every((call) => spendingWordPattern.test(call.function)) ||
+    [...reasons, ...set].some((text) => spendingWordPattern.test(text)) ||
+    touched.some(({ table }) => spendableTablePattern.test(table))
   );
 }
 

@@ -3,7 +3,7 @@
 import { limits } from '../../core/text/limits';
 import { request } from '../nodes/protocol';
 import { maskSource } from '../oracles/race/secrets';
-import { type FileArgument, filesIn, findFiles, type OnMisnamed, type Parsed, readWritten, type Text } from '../written';
+import { type FileArgument, filesIn, findFiles, type OnMisnamed, type ParsedSource, type ParseResult, readScenarioFile } from '../written';
 import type { Planner } from './race';
 import type { FailureKind, Scenario, Source } from './scenario';
 
@@ -13,12 +13,12 @@ export interface Calls {
   readonly observe?: string | undefined;
 }
 
-interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'crash' | 'observe', Text>> {
+interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'crash' | 'observe', ParsedSource>> {
   readonly name: string;
   readonly line: number;
   readonly version: 1 | 2;
   readonly crashes?: boolean;
-  readonly calls?: readonly Text[];
+  readonly calls?: readonly ParsedSource[];
   readonly ignore?: readonly string[];
   readonly accept?: readonly FailureKind[];
   readonly accept_unavailable?: string;
@@ -27,7 +27,7 @@ interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'crash' | 'observe',
   readonly pause_in?: readonly string[];
 }
 
-const parse = request<{ text: string; limits: typeof limits }, Parsed<Race>>('Netsplit.Race.RaceFile', 'parse');
+const parse = request<{ text: string; limits: typeof limits }, ParseResult<Race>>('Netsplit.Race.RaceFile', 'parse');
 
 const oneLine = ({ text }: Source): string => maskSource(text.trim().replace(/\s+/g, ' '));
 
@@ -45,7 +45,7 @@ function allPairs(calls: readonly Source[]): readonly (readonly [Source, Source]
 }
 
 /** In a list of calls, crash each call only in its pair with itself, so that it is checked once. */
-const crashing = (a: Source, b: Source, isOfList: boolean): Pick<Scenario, 'crashes'> =>
+const crashSettingOf = (a: Source, b: Source, isOfList: boolean): Pick<Scenario, 'crashes'> =>
   isOfList && a.text !== b.text ? {} : { crashes: 'also' };
 
 /** One call races with itself, two with each other, and more in all pairs. */
@@ -57,7 +57,7 @@ export function planCalls({ setup, calls, observe }: Calls): Planner {
     const name = `${oneLine(first)} with ${first.text === second.text ? 'itself' : oneLine(second)}`;
     const parts = { ...(setup !== undefined && { setup: source(setup) }), ...(observe !== undefined && { observe: source(observe) }) };
     const isOfList = pairs.length > 1;
-    return { id: name, name, a: first, b: second, ...parts, isOfList, hasEffects: true, ...crashing(first, second, isOfList) };
+    return { id: name, name, a: first, b: second, ...parts, isOfList, hasEffects: true, ...crashSettingOf(first, second, isOfList) };
   });
   return async () => ({ scenarios: withDistinctIds(scenarios) });
 }
@@ -69,7 +69,7 @@ export function planFiles(files: readonly FileArgument[]): Planner {
   return async ({ lab, node }) => {
     const scenarios = new Map<string, Scenario>();
     for (const file of files) {
-      const { shown, prelude, blocks } = await readWritten('race', lab.project.root, file, async (text) =>
+      const { shown, prelude, blocks } = await readScenarioFile('race', lab.project.root, file, async (text) =>
         (await node()).call(parse, { text, limits }),
       );
       for (const scenario of blocks.flatMap((race) => withDistinctIds(scenariosOf(race, prelude, shown))))
@@ -79,8 +79,8 @@ export function planFiles(files: readonly FileArgument[]): Planner {
   };
 }
 
-function scenariosOf(race: Race, prelude: Text, file: string): readonly Scenario[] {
-  const source = ({ line, ...code }: Text): Source => ({ kind: 'source', ...code, place: { path: file, line } });
+function scenariosOf(race: Race, prelude: ParsedSource, file: string): readonly Scenario[] {
+  const source = ({ line, ...code }: ParsedSource): Source => ({ kind: 'source', ...code, place: { path: file, line } });
   const { setup, crash, a = crash, b = a, calls = [], observe, ignore, accept, nodes, switches, pause_in: pauseIn } = race;
   const { version, crashes = version > 1 } = race;
   const pairs = a && b ? [[source(a), source(b)] as const] : allPairs(calls.map(source));
@@ -95,7 +95,7 @@ function scenariosOf(race: Race, prelude: Text, file: string): readonly Scenario
       b: second,
       isOfList: pairs.length > 1,
       ...(version > 1 && { hasEffects: true }),
-      ...(crash ? { crashes: 'only' as const } : crashes && crashing(first, second, pairs.length > 1)),
+      ...(crash ? { crashes: 'only' as const } : crashes && crashSettingOf(first, second, pairs.length > 1)),
       ...(setup && { setup: source(setup) }),
       ...(observe && { observe: source(observe) }),
       ...(ignore && { ignore }),

@@ -1,7 +1,7 @@
 /** Plans trials from a test's single-node run. Each separates a write from a read of the same store, by node or by a restart. */
 import type { Placement, Step, TestRun } from '../history/steps';
-import { awaits, type Crossing, isReader, overlap } from '../oracles/steps/crossings';
-import { changesRows, isGet, isServed, siteOf, type Usage } from '../oracles/steps/usage';
+import { type Crossing, isReader, isSubscription, mayAccessSameEntry } from '../oracles/steps/crossings';
+import { changesRows, isGet, isServed, type StoreUsage, siteOf } from '../oracles/steps/usage';
 
 export interface Attempt {
   readonly placement: Placement;
@@ -11,17 +11,17 @@ export interface Attempt {
 
 type Layout = Pick<Placement, 'onB' | 'restartAt' | 'repeats'>;
 
-const end = 2 ** 30;
-const mostRepeated = 4;
+const maxStepIndex = 2 ** 30;
+const maxRepeatedSteps = 4;
 
 /** Returns the step's text with ids elided, since they differ between runs. */
 export const routeOf = ({ kind, text }: Step): string =>
   kind === 'call' || kind === 'job' ? text : text.replace(/(?<=[/:#])(?!v\d\b)(?:[\w.-]*\d[\w.-]*|[\w.-]{22,})/g, '…');
 
 /** Counts how many of the crossing's two steps are requests, mounts, events or jobs rather than direct calls. */
-export const strengthOf = ({ write, read }: Crossing): number => Number(isServed(write.step)) + Number(isServed(read.step));
+export const servedStepCount = ({ write, read }: Crossing): number => Number(isServed(write.step)) + Number(isServed(read.step));
 
-export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): readonly Attempt[] {
+export function attemptsFor(run: TestRun, usage: StoreUsage, rolling: boolean): readonly Attempt[] {
   const accesses = usage.accessesIn(run);
   const readers = accesses.filter(isReader);
   const changes = accesses.filter((access) => usage.isChange(access));
@@ -49,27 +49,28 @@ export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): reado
   const reads = readers.filter(
     (read) =>
       !changesRows(read.step) &&
-      !awaits(read, usage) &&
+      !isSubscription(read, usage) &&
       (isGet(read.step) || (read.step.kind === 'call' && !changing.has(read.index))) &&
       changes.some(
-        (write) => overlap(write, read) && (isGet(read.step) ? write.index !== read.index : write.index > read.index) && isLocal(write),
+        (write) =>
+          mayAccessSameEntry(write, read) && (isGet(read.step) ? write.index !== read.index : write.index > read.index) && isLocal(write),
       ),
   );
   const repeats = {
-    reads: [...new Set(reads.map(({ index }) => index))].slice(0, mostRepeated),
-    writes: [...changing].slice(-mostRepeated),
+    reads: [...new Set(reads.map(({ index }) => index))].slice(0, maxRepeatedSteps),
+    writes: [...changing].slice(-maxRepeatedSteps),
   };
 
   for (const write of changes) {
-    const others = readers.filter((read) => overlap(write, read) && read.index !== write.index);
+    const others = readers.filter((read) => mayAccessSameEntry(write, read) && read.index !== write.index);
     const isMessage = usage.stores.get(write.store)?.kind === 'broadcast';
     const later = isMessage ? [] : others.filter(({ index }) => index > write.index);
     const next = later.find((read) => visitOf(read) > visitOf(write));
-    const earlier = others.find((read) => visitOf(read) < visitOf(write) && (!isMessage || awaits(read, usage)));
+    const earlier = others.find((read) => visitOf(read) < visitOf(write) && (!isMessage || isSubscription(read, usage)));
     const witness = isMessage ? earlier : later.find((read) => visitOf(read) !== visitOf(write));
-    const repeated = reads.find((read) => overlap(write, read) && repeats.reads.includes(read.index));
+    const repeated = reads.find((read) => mayAccessSameEntry(write, read) && repeats.reads.includes(read.index));
     if (isLocal(write)) {
-      if (next) add('cut', { onB: [visitOf(next), end] }, { write, read: next });
+      if (next) add('cut', { onB: [visitOf(next), maxStepIndex] }, { write, read: next });
       if (earlier && witness) add('aside', { onB: [visitOf(write), visitOf(write)] }, { write, read: witness });
       if (repeated) add('repeat', { repeats }, { write, read: repeated });
     }

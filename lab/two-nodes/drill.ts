@@ -35,16 +35,16 @@ export async function drillFromTests(options: TestDrillOptions): Promise<TestDri
     const prover = new Prover(lab, options, files, survey);
     const failures: StoreFailure[] = [];
     for (const cause of [...survey.causes.values()].sort((one, other) => survey.rankOf(one) - survey.rankOf(other))) {
-      const failure = masked(failureOf(cause, survey.usage));
+      const failure = maskStrings(failureOf(cause, survey.usage));
       const edits = session.stopped ? undefined : await editsFor?.(failure, root, prover.texts);
-      failures.push(edits ? { ...failure, fix: masked(await prover.fix(cause, edits)) } : failure);
+      failures.push(edits ? { ...failure, fix: maskStrings(await prover.fix(cause, edits)) } : failure);
     }
     const stopped = session.stopped ?? (options.signal?.aborted ? interrupted : undefined);
     const failing = survey.runs.flatMap(({ test, failure, spoiled }) => (failure ? [{ ...test, reason: spoiled ?? failure.message }] : []));
     return {
       root,
       failures,
-      ...masked({
+      ...maskStrings({
         stores: survey.stores(),
         tests: {
           ran: survey.runs.length,
@@ -63,8 +63,8 @@ export async function drillFromTests(options: TestDrillOptions): Promise<TestDri
 }
 
 /** Fields that are not masked, because they are identifiers or the user's own source. */
-const verbatim = new Set(['id', 'path', 'before', 'after']);
+const unmaskedFields = new Set(['id', 'path', 'before', 'after']);
 
-function masked<Data>(data: Data): Data {
-  return JSON.parse(JSON.stringify(data), (key, value) => (typeof value === 'string' && !verbatim.has(key) ? mask(value) : value));
+function maskStrings<Data>(data: Data): Data {
+  return JSON.parse(JSON.stringify(data), (key, value) => (typeof value === 'string' && !unmaskedFields.has(key) ? mask(value) : value));
 }

@@ -1,10 +1,10 @@
 /** Runs one attempt, and finds the cause of its symptom by experiment. */
 import type { Placement, Trial } from '../history/steps';
 import { failedAssertion } from '../oracles/steps/assertions';
-import { awaits, type Crossing, crossingsIn } from '../oracles/steps/crossings';
+import { type Crossing, crossingsIn, isSubscription } from '../oracles/steps/crossings';
 import { differentAnswers } from '../oracles/steps/same-answers';
 import type { Symptom } from '../oracles/steps/symptom';
-import type { Usage } from '../oracles/steps/usage';
+import type { StoreUsage } from '../oracles/steps/usage';
 
 /** A crossing confirmed as a cause: the trial's symptom disappears once its store is shared between the nodes. */
 export interface Cause extends Crossing {
@@ -22,18 +22,18 @@ export type Outcome =
 
 export const replicationMs = 1200;
 
-class Unproven extends Error {}
+class InconclusiveError extends Error {}
 
 /** `isKnown` returns whether a crossing already has a finding, and `isDoubted` whether its store has failed or is inconclusive. */
 export async function examine(
   run: (placement: Placement) => Promise<Trial>,
   placement: Placement,
-  usage: Usage,
+  usage: StoreUsage,
   { isKnown, isDoubted }: Readonly<Record<'isKnown' | 'isDoubted', (crossing: Crossing) => boolean>>,
 ): Promise<Outcome> {
   const observe = async (wanted: Placement) => {
     const trial = await run(wanted);
-    if (trial.spoiled) throw new Unproven(trial.spoiled);
+    if (trial.spoiled) throw new InconclusiveError(trial.spoiled);
     // Repeated reads may break the test's own assertions.
     return { trial, symptom: wanted.repeats ? differentAnswers(trial) : failedAssertion(trial) };
   };
@@ -45,7 +45,7 @@ export async function examine(
   // Find reads that miss a write without failing the test: a rate limit is still per node even if no test reaches it.
   const unnoticedIn = async (trial: Trial) => {
     let crossings = [...crossingsIn(trial, usage).values()].filter(
-      (each) => !usage.isCache(each.write.store) && !awaits(each.read, usage) && !isDoubted(each),
+      (each) => !usage.isCache(each.write.store) && !isSubscription(each.read, usage) && !isDoubted(each),
     );
     if (placement.repeats || crossings.length === 0) return [];
     const control = (await alone()).trial;
@@ -56,7 +56,7 @@ export async function examine(
     ] as const;
     for (const [next, isAlike] of checks) {
       const other = crossings.length > 0 ? (await next()).trial : control;
-      crossings = crossings.filter(({ read }) => (seenBy(read, other) === seenBy(read, control)) === isAlike);
+      crossings = crossings.filter(({ read }) => (readSignature(read, other) === readSignature(read, control)) === isAlike);
     }
     return crossings;
   };
@@ -66,19 +66,19 @@ export async function examine(
     if (!first.symptom) return { causes: [], crossed: crossedIn(first.trial), unnoticed: await unnoticedIn(first.trial) };
 
     // Keep sharing stores until the symptom disappears. Sharing one may let the test proceed and fail on another.
-    let [shared, cured] = [[] as readonly string[], first];
-    while (cured.symptom) {
-      const more = suspectsIn(cured.trial, usage).filter((store) => !shared.includes(store));
+    let [shared, sharedRun] = [[] as readonly string[], first];
+    while (sharedRun.symptom) {
+      const more = suspectStoresIn(sharedRun.trial, usage).filter((store) => !shared.includes(store));
       if (more.length === 0) break;
       shared = [...shared, ...more];
-      cured = await sharing(shared);
+      sharedRun = await sharing(shared);
     }
-    if ((await alone()).symptom) throw new Unproven('it passes only as part of the suite, or only without a second node');
-    if (cured.symptom) cured = await sharing(shared, replicationMs);
-    if (cured.symptom) throw new Unproven(`no store explains it. ${cured.symptom.text}`);
+    if ((await alone()).symptom) throw new InconclusiveError('it passes only as part of the suite, or only without a second node');
+    if (sharedRun.symptom) sharedRun = await sharing(shared, replicationMs);
+    if (sharedRun.symptom) throw new InconclusiveError(`no store explains it. ${sharedRun.symptom.text}`);
 
     const causes: Cause[] = [];
-    const { pauseMs } = cured.trial.placement;
+    const { pauseMs } = sharedRun.trial.placement;
     for (const store of shared) {
       const others = shared.filter((each) => each !== store);
       let without = others.length === 0 ? first : await sharing(others, pauseMs);
@@ -87,26 +87,27 @@ export async function examine(
       if (without.symptom && (!suspected || isKnown(suspected))) continue;
       if (without.symptom && without.trial.placement.pauseMs === 0) without = await sharing(others, replicationMs);
       const crossing = crossingOf();
-      if (!without.symptom) [shared, cured] = [others, without];
+      if (!without.symptom) [shared, sharedRun] = [others, without];
       else if (crossing) causes.push({ ...crossing, trial: without.trial, symptom: without.symptom });
     }
-    if (causes.length > 0 && (await observe(cured.trial.placement)).symptom) throw new Unproven('it passes and fails at random');
+    if (causes.length > 0 && (await observe(sharedRun.trial.placement)).symptom)
+      throw new InconclusiveError('it passes and fails at random');
     // If the lab relayed a broadcast, that alone may have kept the other stores in sync, so they do not count as passed.
     const isRelayed = shared.some((store) => usage.stores.get(store)?.kind === 'broadcast');
-    return { causes, crossed: isRelayed ? [] : crossedIn(cured.trial) };
+    return { causes, crossed: isRelayed ? [] : crossedIn(sharedRun.trial) };
   } catch (error) {
-    if (error instanceof Unproven) return { inconclusive: error.message };
+    if (error instanceof InconclusiveError) return { inconclusive: error.message };
     throw error;
   }
 }
 
-const seenBy = ({ index, store }: Crossing['read'], { steps }: Trial): string | undefined =>
+const readSignature = ({ index, store }: Crossing['read'], { steps }: Trial): string | undefined =>
   steps[index]?.touches
     .flatMap((touch) => (touch.store === store && touch.node === steps[index]?.node ? [touch.saw ?? touch.does] : []))
     .join();
 
 /** Returns the written stores. Those that may only forward a write (broadcasts, libraries, processes) come first, to be ruled out first. */
-function suspectsIn(trial: Trial, usage: Usage): readonly string[] {
+function suspectStoresIn(trial: Trial, usage: StoreUsage): readonly string[] {
   const kindOf = (store: string) => usage.stores.get(store)?.kind;
   const written = usage.accessesIn(trial).flatMap(({ does, store }) => (does === 'write' ? [store] : []));
   const wraps = (store: string) =>

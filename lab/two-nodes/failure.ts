@@ -1,14 +1,14 @@
 /** Turns a confirmed cause into a reported failure. */
-import { capital, enumerated, seconds } from '../../core/text/words';
+import { capitalize, joinWithAnd, seconds } from '../../core/text/words';
 import type { Step } from '../history/steps';
-import type { Usage } from '../oracles/steps/usage';
+import type { StoreUsage } from '../oracles/steps/usage';
 import { routeOf } from './attempts';
 import { type Cause, replicationMs } from './examine';
 import type { ShownStep, StoreFailure } from './result';
 
-const mostSteps = 8;
+const maxSteps = 8;
 
-export function failureOf(cause: Cause, usage: Usage): StoreFailure {
+export function failureOf(cause: Cause, usage: StoreUsage): StoreFailure {
   const { write, read, trial, symptom } = cause;
   const store = usage.stores.get(write.store) ?? { name: write.store, kind: 'table' };
   const { restartAt, shared } = trial.placement;
@@ -17,7 +17,7 @@ export function failureOf(cause: Cause, usage: Usage): StoreFailure {
   const doubt = store.configured
     ? ` Production may use another backend: see ${store.configured.path}:${store.configured.line}.`
     : ' No tested request uses this store.';
-  const beside = shared.length > 0 ? `, as well as ${enumerated(shared)}` : '';
+  const beside = shared.length > 0 ? `, as well as ${joinWithAnd(shared)}` : '';
   const experiment = restartAt === undefined ? `both nodes share ${store.name}` : `${store.name} is kept over the restart`;
   return {
     rule: restartAt === undefined ? 'drill-state-on-one-node' : 'drill-state-lost-at-deploy',
@@ -39,11 +39,11 @@ export function failureOf(cause: Cause, usage: Usage): StoreFailure {
 
 function messageOf({ write, read, trial, symptom }: Cause, isMessage: boolean): string {
   if (isMessage)
-    return `${capital(routeOf(write.step))} broadcasts on node ${write.node} only, so a subscriber on node ${read.node} gets nothing.`;
+    return `${capitalize(routeOf(write.step))} broadcasts on node ${write.node} only, so a subscriber on node ${read.node} gets nothing.`;
   if (trial.placement.restartAt !== undefined)
     return `A deploy loses what ${routeOf(write.step)} writes to ${write.store}: afterwards ${routeOf(read.step)} does not see it.`;
   const reader = symptom.repeated ? 'b' : read.node;
-  return `${capital(write.store)} is local to each node: ${routeOf(write.step)} changes it on node ${write.node}, and ${routeOf(read.step)} on node ${reader} does not see that.`;
+  return `${capitalize(write.store)} is local to each node: ${routeOf(write.step)} changes it on node ${write.node}, and ${routeOf(read.step)} on node ${reader} does not see that.`;
 }
 
 function stepsOf({ write, read, trial, symptom }: Cause, isMessage: boolean): readonly ShownStep[] {
@@ -67,5 +67,5 @@ function stepsOf({ write, read, trial, symptom }: Cause, isMessage: boolean): re
     steps.push({ node: 'a', text: `${read.step.text} again answers ${repeated.a}`, ...at });
     steps.push({ node: 'b', text: `${read.step.text} answers ${repeated.b}`, role: 'read', ...at });
   }
-  return steps.filter(({ role, node }, index) => role || !node || index >= steps.length - mostSteps);
+  return steps.filter(({ role, node }, index) => role || !node || index >= steps.length - maxSteps);
 }

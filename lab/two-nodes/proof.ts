@@ -1,20 +1,20 @@
 /** Proves an edit by running the tests again with it, on one node and on two. */
 import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { counted } from '../../core/text/words';
+import { countWithNoun } from '../../core/text/words';
 import { LabError } from '../error';
 import type { Lab } from '../lab';
 import { request } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
 import { failedAssertion } from '../oracles/steps/assertions';
 import { differentAnswers } from '../oracles/steps/same-answers';
-import type { Edit, Fix, Rejected } from '../race/proof/edit';
+import type { Edit, Fix, RejectedEdit } from '../race/proof/edit';
 import { Rejection } from '../race/proof/rejection';
 import { loadEdited } from '../race/proof/workbench';
 import type { Cause } from './examine';
 import type { TestDrillOptions } from './result';
 import { runSession } from './session';
-import type { Survey } from './survey';
+import type { StoreSurvey } from './survey';
 
 const compile = request<{ directory: string; files: readonly { file: string; text: string }[] }, readonly string[]>(
   'Netsplit.Edit',
@@ -30,11 +30,11 @@ export class Prover {
     private readonly lab: Lab,
     private readonly options: TestDrillOptions,
     private readonly testFiles: readonly string[],
-    private readonly before: Survey,
+    private readonly before: StoreSurvey,
   ) {}
 
   async fix(cause: Cause, edits: readonly Edit[]): Promise<Fix> {
-    const tried: Rejected[] = [];
+    const tried: RejectedEdit[] = [];
     for (const edit of edits) {
       this.options.progress?.(`Trying the edit: ${edit.title}`);
       try {
@@ -87,6 +87,6 @@ export class Prover {
     const left = [...causes.values()].find(({ write }) => causes.size >= known.length - this.#turn || !known.includes(write.store));
     const other = left?.trial.test ?? [...inconclusive.values()].find(({ id }) => !before.inconclusive.has(id));
     if (other) throw new Rejection(`the test at ${other.path}:${other.line} does not pass on two nodes.`);
-    return `The test at ${failed.test.path}:${failed.test.line} passes on two nodes, and ${counted(passing.size, 'test')} on one as before.`;
+    return `The test at ${failed.test.path}:${failed.test.line} passes on two nodes, and ${countWithNoun(passing.size, 'test')} on one as before.`;
   }
 }

@@ -1,7 +1,7 @@
 /** Drives one `mix test` process: runs the tests on its VM alone, then runs trials with a second node. */
 import path from 'node:path';
 import { excerpt, LabError } from '../error';
-import { metText } from '../history/fence';
+import { blockedAccessText } from '../history/fence';
 import type { Placement, Store, Test, TestRun, Trial } from '../history/steps';
 import type { Lab } from '../lab';
 import { startError } from '../nodes/explain';
@@ -9,20 +9,20 @@ import type { LabNode } from '../nodes/node';
 import { resume } from '../nodes/project';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import { AgentError, type Vm } from '../nodes/vm';
-import { Usage } from '../oracles/steps/usage';
+import { StoreUsage } from '../oracles/steps/usage';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import type { TestDrillOptions } from './result';
-import { Survey } from './survey';
+import { StoreSurvey } from './survey';
 
 const install = request<{ directory: string; temporary: string }, { hasWeb: boolean; unfollowed: readonly string[] }>(
   'Netsplit.Steps',
   'install',
 );
 const serve = request<{ home: string; temporary: string }, null>('Netsplit.Steps', 'serve');
-const distribute = request<{ name: string; cookie: string }, number>('Netsplit.Steps', 'distribute');
-const adopt = request<{ name: string }, null>('Netsplit.Steps', 'adopt');
+const startDistribution = request<{ name: string; cookie: string }, number>('Netsplit.Steps', 'distribute');
+const adoptSecondNode = request<{ name: string }, null>('Netsplit.Steps', 'adopt');
 const runTrial = request<{ id: string; placement: Placement }, TestRun>('Netsplit.Steps', 'trial');
-const stores = request<NoArgument, readonly Store[]>('Netsplit.Steps', 'stores');
+const listStores = request<NoArgument, readonly Store[]>('Netsplit.Steps', 'stores');
 const finish = request<NoArgument, null>('Netsplit.Steps', 'finish');
 const suiteReady = event<null>('suite_ready');
 const testRan = event<TestRun>('test_ran');
@@ -40,7 +40,7 @@ export interface SessionPlan {
 }
 
 export interface Session {
-  readonly survey: Survey;
+  readonly survey: StoreSurvey;
   readonly unfollowed: readonly string[];
   readonly stopped?: Stop | undefined;
 }
@@ -48,7 +48,7 @@ export interface Session {
 export async function runSession(lab: Lab, options: TestDrillOptions, plan: SessionPlan): Promise<Session | undefined> {
   const runs: TestRun[] = [];
   const met: string[] = [];
-  const fenced = <Run extends TestRun>(run: Run): Run => (met.length > 0 ? { ...run, spoiled: metText(met.splice(0)) } : run);
+  const fenced = <Run extends TestRun>(run: Run): Run => (met.length > 0 ? { ...run, spoiled: blockedAccessText(met.splice(0)) } : run);
   if (lab.fence) lab.fence.onMet = (_node, target, isBoot) => isBoot || met.push(target);
   const temporary = lab.temporaryDirectory();
   let files: readonly string[] | undefined;
@@ -57,14 +57,14 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
   let session: Session | undefined;
 
   const survey = async (vm: Vm) => {
-    const survey = new Survey(runs, new Usage(runs, await vm.call(stores, {}), found.hasWeb), options);
+    const survey = new StoreSurvey(runs, new StoreUsage(runs, await vm.call(listStores, {}), found.hasWeb), options);
     const deadline = performance.now() + (options.budgetMs ?? Number.POSITIVE_INFINITY);
     let pairing: Promise<unknown> | undefined;
     const trial = async (test: Test, placement: Placement): Promise<Trial> => {
       if (performance.now() > deadline) throw new OutOfTime();
       pairing ??= booting?.then(async (node) => {
-        await lab.joinTests(vm, node, (identity) => vm.call(distribute, identity));
-        await vm.call(adopt, { name: node.name });
+        await lab.joinTests(vm, node, (identity) => vm.call(startDistribution, identity));
+        await vm.call(adoptSecondNode, { name: node.name });
       });
       await pairing;
       const run = await vm.call(runTrial, { id: test.id, placement }, trialTimeoutMs);
@@ -77,7 +77,7 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
     } catch (error) {
       const stopped = stopOf(error, options.signal);
       if (!stopped && !(error instanceof LabError)) throw error;
-      session = { ...session, stopped: stopped ?? { why: 'error', message: explained(error as LabError) } };
+      session = { ...session, stopped: stopped ?? { why: 'error', message: explainError(error as LabError) } };
     }
     await vm.call(finish, {}).catch(() => {});
   };
@@ -124,7 +124,7 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
   return session;
 }
 
-function explained(error: LabError): string {
+function explainError(error: LabError): string {
   const isStart = error instanceof AgentError && error.message.startsWith('Could not start application');
   return isStart ? startError(error.withFrames, '', 'b', false, 'test').message : error.message;
 }

@@ -1,18 +1,18 @@
 /** Reruns on two nodes the tests whose steps share a store, and gives each store a verdict. */
 import type { Placement, Test, TestRun, Trial } from '../history/steps';
 import type { Crossing } from '../oracles/steps/crossings';
-import { isServed, siteOf, type Usage } from '../oracles/steps/usage';
+import { isServed, type StoreUsage, siteOf } from '../oracles/steps/usage';
 import { isInShard } from '../shard';
-import { type Attempt, attemptsFor, routeOf, strengthOf } from './attempts';
+import { type Attempt, attemptsFor, routeOf, servedStepCount } from './attempts';
 import { type Cause, examine } from './examine';
 import type { StoreResult, TestDrillOptions, TestWithReason } from './result';
 
 const severities = ['error', 'warning', 'info'];
 
 /** After this many inconclusive tests for one pair of write and read sites, further tests of that pair are skipped. */
-const patience = 3;
+const maxInconclusiveTests = 3;
 
-export class Survey {
+export class StoreSurvey {
   /** The confirmed causes, keyed by `keyOf`. */
   readonly causes = new Map<string, Cause>();
   readonly inconclusive = new Map<string, TestWithReason>();
@@ -27,10 +27,10 @@ export class Survey {
 
   constructor(
     readonly runs: readonly TestRun[],
-    readonly usage: Usage,
+    readonly usage: StoreUsage,
     private readonly options: Pick<TestDrillOptions, 'rolling' | 'shard' | 'onTest'>,
   ) {
-    const strongest = (attempts: readonly Attempt[]) => Math.max(...attempts.flatMap(({ crossings }) => crossings.map(strengthOf)));
+    const strongest = (attempts: readonly Attempt[]) => Math.max(...attempts.flatMap(({ crossings }) => crossings.map(servedStepCount)));
     this.#plan = runs
       .filter(({ failure }) => !failure)
       .map((run) => ({
@@ -68,8 +68,8 @@ export class Survey {
       for (const { placement, crossings } of attempts) {
         const open = crossings.filter((crossing) => !this.#isKnown(crossing));
         if (open.length === 0) continue;
-        const isVain = open.every((crossing) => (this.#vain.get(pairOf(crossing)) ?? 0) >= patience);
-        const obstacle = spoiled ?? (isVain ? `${patience} tests like it proved nothing` : undefined);
+        const isVain = open.every((crossing) => (this.#vain.get(pairOf(crossing)) ?? 0) >= maxInconclusiveTests);
+        const obstacle = spoiled ?? (isVain ? `${maxInconclusiveTests} tests like it proved nothing` : undefined);
         if (!obstacle) this.tried.add(test.id);
         const outcome = obstacle
           ? { inconclusive: obstacle }

@@ -11,4 +11,4 @@ export const isRefusal = (answer: string): boolean => /^(?:(?:\{:ok, )?\{?:(?:er
  * Whether the answer is an atom or tagged tuple other than a success, such as `:busy` or `false`. It counts as a refusal if the call used
  * to succeed.
  */
-export const isOtherTag = (answer: string): boolean => /^(?:\{?:\w|false$|nil$)/.test(answer) && !isSuccess(answer);
+export const isNonSuccessTag = (answer: string): boolean => /^(?:\{?:\w|false$|nil$)/.test(answer) && !isSuccess(answer);

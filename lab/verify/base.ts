@@ -9,12 +9,12 @@ import { repositoryOf } from '../nodes/repository';
 import { Run } from '../nodes/run';
 import type { VerifyRun } from './result';
 
-export interface Base extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed' | 'edited'> {
+export interface BaseCommit extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed' | 'edited'> {
   /** Absolute paths of git-ignored code and settings, such as `config/dev.secret.exs`. Both versions run with them. */
   readonly ignored: readonly string[];
 }
 
-export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Promise<Base> {
+export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Promise<BaseCommit> {
   const root = findProjectRoot(cwd);
   const needs = 'A fix is compared with a commit that has the bug';
   if (repositoryOf(root) === undefined)

@@ -9,7 +9,7 @@ import type { Project } from '../nodes/project';
 const lifetimeMs = 24 * 3600 * 1000;
 
 /** Matches environment variables that differ between terminals but do not affect the application. */
-const ofTerminal = /^(?:_|(?:OLD)?PWD|SHLVL|COLUMNS|LINES|WINDOWID|(?:I?TERM|TMUX|VSCODE|SSH|NODE_CHANNEL)\w*)$/;
+const terminalVariablePattern = /^(?:_|(?:OLD)?PWD|SHLVL|COLUMNS|LINES|WINDOWID|(?:I?TERM|TMUX|VSCODE|SSH|NODE_CHANNEL)\w*)$/;
 
 /** Returns the digest of a file's content, or '' if it is missing. */
 export function contentKey(file: string): string {
@@ -21,7 +21,7 @@ export function contentKey(file: string): string {
  * dependencies.
  */
 export function buildKey({ toolchain, mixEnv, dependencies }: Project, env: Environment): string {
-  const variables = Object.entries(env).filter(([name]) => !ofTerminal.test(name));
+  const variables = Object.entries(env).filter(([name]) => !terminalVariablePattern.test(name));
   const modules = dependencies.flatMap((ebin) => entriesOf(ebin).map((name) => contentKey(path.join(ebin, name))));
   return digest(JSON.stringify([toolchain, mixEnv, variables.sort(), modules.sort()]));
 }

@@ -1,12 +1,12 @@
 /** Detects a change that passes a drill by giving up availability. Refusals on the minority side of a cut do not count. */
-import type { Changes, Check, Reason } from './result';
+import type { BehaviourChanges, Check, Reason } from './result';
 import { newRefusal } from './script-refusals';
 
 /**
  * Compares a drill's availability in both versions. A loss counts only if every run shows it, because a busy machine can delay one
  * failover.
  */
-export function drillLosses(old: Check, now: Check): Changes {
+export function drillLosses(old: Check, now: Check): BehaviourChanges {
   const dead = now.basics?.find(({ what, isProvided }) => !isProvided && old.basics?.some((each) => each.what === what && each.isProvided));
   if (dead && now.status !== 'skipped')
     return { losses: [], others: [{ kind: 'worse', message: `no node ${dead.what} any more, even without a fault.` }] };

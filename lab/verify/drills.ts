@@ -6,14 +6,14 @@ import type { DrillStatus } from '../drill/result';
 import type { DrillSpec } from '../drill/spec';
 import type { DrillHistory } from '../history/drill';
 import type { Check } from './result';
-import { basicsIn, scriptCallsIn, servicesIn } from './services';
+import { scriptCallsIn, servicesEverProvided, servicesIn } from './services';
 
 export async function drillChecks(kind: Check['kind'], planner: DrillPlanner, options: DrillOptions): Promise<readonly Check[]> {
   const { histories } = await drill(planner, options);
   return histories.flatMap((history) => checksOf(kind, history));
 }
 
-const ofCluster: readonly string[] = ['nodes', 'nodeNames', 'settleMs', 'consoleName'];
+const clusterSettingKeys: readonly string[] = ['nodes', 'nodeNames', 'settleMs', 'consoleName'];
 
 /**
  * Returns the default drill, with the cluster settings of the first drill file: the application may depend on that size or those node
@@ -22,10 +22,10 @@ const ofCluster: readonly string[] = ['nodes', 'nodeNames', 'settleMs', 'console
 export function defaultDrillOf([first = {}]: readonly DrillSpec[], overrides: DrillSpec): DrillSpec {
   const spec = withOverrides(first, overrides);
   const nodes = spec.split?.reduce((sum, size) => sum + size);
-  return { ...(nodes && { nodes }), ...Object.fromEntries(Object.entries(spec).filter(([key]) => ofCluster.includes(key))) };
+  return { ...(nodes && { nodes }), ...Object.fromEntries(Object.entries(spec).filter(([key]) => clusterSettingKeys.includes(key))) };
 }
 
-const statuses: Readonly<Record<DrillStatus, Check['status']>> = {
+const checkStatusByDrillStatus: Readonly<Record<DrillStatus, Check['status']>> = {
   failed: 'failed',
   passed: 'passed',
   survived: 'passed',
@@ -36,7 +36,7 @@ const statuses: Readonly<Record<DrillStatus, Check['status']>> = {
 function checksOf(kind: Check['kind'], history: DrillHistory): readonly Check[] {
   const { id, name, place, acceptUnavailable } = history.drill;
   const { scenarios, failures, watched } = judge(history);
-  const basics = basicsIn(history);
+  const basics = servicesEverProvided(history);
   return scenarios.map(({ scenario, status, reason, runs }): Check => {
     const isSkipped = status === 'not-run' && history.skipped?.some((each) => each.scenario === scenario);
     return {
@@ -44,7 +44,7 @@ function checksOf(kind: Check['kind'], history: DrillHistory): readonly Check[] 
       kind,
       name: kind === 'default' ? `default scenario ${scenario}` : `${name} (${scenario})`,
       place,
-      status: isSkipped ? 'skipped' : statuses[status],
+      status: isSkipped ? 'skipped' : checkStatusByDrillStatus[status],
       reason,
       failures: failures.filter((failure) => failure.scenario === scenario),
       acceptUnavailable,

@@ -5,7 +5,7 @@
 import type { Check } from './result';
 
 /** Marks the check inconclusive if it hit an undefined function that is named in `source`, the text of its file. */
-export function unlessFunctionIsMissing(check: Check, source: string): Check {
+export function inconclusiveIfFunctionMissing(check: Check, source: string): Check {
   const said = JSON.stringify([check.reason, check.failures, check.calls]);
   const missing = [...said.matchAll(/\b[A-Z][\w.]{0,200}\.([a-z_]\w{0,200}[?!]?)\/\d{1,3}(?=(?:, which)? is undefined)/g)];
   const words = new Set(source.match(/\w+[?!]?/g));

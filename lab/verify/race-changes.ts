@@ -3,17 +3,17 @@
  * difference in the serial runs, but a person's fix may add a column or reshape a return value. So here only lost behaviour counts, and
  * other differences are notes.
  */
-import { shortened } from '../../core/text/words';
+import { truncateLine } from '../../core/text/words';
 import type { History, Side } from '../history/race';
 import { sides } from '../oracles/race/outcome';
 import { changeOfBehaviour } from '../race/proof/behaviour';
 import type { FailureKind } from '../race/scenario';
-import { isFalse, isOtherTag, isRefusal, isSuccess } from './answers';
+import { isFalse, isNonSuccessTag, isRefusal, isSuccess } from './answers';
 import { type Effect, effectOf } from './race-effects';
-import type { Changes, Check, Reason } from './result';
+import type { BehaviourChanges, Check, Reason } from './result';
 
 /** The effect of one call on one version, when run alone and when run after the other call. `second` is undefined in a crash-only race. */
-interface Call {
+interface CallEffects {
   readonly alone: Effect;
   readonly second: Effect | undefined;
 }
@@ -23,9 +23,9 @@ interface Change {
   readonly message: string;
 }
 
-export function raceChanges(old: Check, now: Check): Changes {
+export function raceChanges(old: Check, now: Check): BehaviourChanges {
   const [before, after] = [old.inTurn, now.inTurn];
-  const only = (kind: Reason['kind'], message: string): Changes => ({ losses: [], others: [{ kind, message }] });
+  const only = (kind: Reason['kind'], message: string): BehaviourChanges => ({ losses: [], others: [{ kind, message }] });
   if (typeof before === 'object' && typeof after === 'string') return only('worse', `the calls no longer run alone: ${after}`);
   if (typeof before !== 'object' || typeof after !== 'object') {
     const seemsFixed = old.status === 'failed' && now.status === 'passed' && typeof before !== 'string';
@@ -37,8 +37,8 @@ export function raceChanges(old: Check, now: Check): Changes {
   const hangs = old.status === 'inconclusive' ? [] : (now.hangs ?? []).filter((hang) => !old.hangs?.includes(hang));
   const others = hangs.map((hang): Reason => ({ kind: 'worse', message: `${hang}, which did not happen before.` }));
   for (const side of sides) {
-    const [was, is] = [callOf(before, side), callOf(after, side)];
-    const change = was && is && (changeAlone(side, was, is, old) ?? changeAsSecond(side, was, is, old));
+    const [was, is] = [callEffectsOf(before, side), callEffectsOf(after, side)];
+    const change = was && is && (changeWhenRunAlone(side, was, is, old) ?? changeWhenRunSecond(side, was, is, old));
     if (change?.kind === 'loss') losses.push(change.message);
     else if (change) others.push({ kind: change.kind, message: change.message });
   }
@@ -47,31 +47,36 @@ export function raceChanges(old: Check, now: Check): Changes {
   return difference ? only('note', difference) : { losses, others };
 }
 
-function callOf(history: History, side: Side): Call | undefined {
+function callEffectsOf(history: History, side: Side): CallEffects | undefined {
   const alone = effectOf(history, side, false);
   return alone && { alone, second: effectOf(history, side, true) };
 }
 
-const failedIn = ({ failures }: Check, kind: FailureKind): boolean => failures.some((each) => 'kind' in each && each.kind === kind);
+const hasFailureOfKind = ({ failures }: Check, kind: FailureKind): boolean => failures.some((each) => 'kind' in each && each.kind === kind);
 
-const shown = ({ answer }: Effect): string => shortened(answer, 80);
+const shortAnswer = ({ answer }: Effect): string => truncateLine(answer, 80);
 
-function isRefused(was: Effect, is: Effect): boolean {
+function isNewlyRefused(was: Effect, is: Effect): boolean {
   if (isRefusal(was.answer) || is.answer === was.answer) return false;
   if (isRefusal(is.answer) || (isFalse(is.answer) && isSuccess(was.answer))) return true;
   // A read-only call that merely returns a different atom has not been refused.
-  return isOtherTag(is.answer) && !(is.hasState && is.acts) && (was.acts || !isOtherTag(was.answer));
+  return isNonSuccessTag(is.answer) && !(is.hasState && is.acts) && (was.acts || !isNonSuccessTag(was.answer));
 }
 
-function changeAlone(side: Side, { alone: was, second: formerSecond }: Call, { alone: is, second }: Call, old: Check): Change | undefined {
+function changeWhenRunAlone(
+  side: Side,
+  { alone: was, second: formerSecond }: CallEffects,
+  { alone: is, second }: CallEffects,
+  old: Check,
+): Change | undefined {
   // With no state to compare, a renamed success (`:acquired`) can be told from a refusal (`:busy`) only by a second call returning
   // something else.
-  const isRenamed = !is.hasState && !isRefusal(is.answer) && !isFalse(is.answer) && second !== undefined && isRefused(is, second);
-  if (isRefused(was, is) && !isRenamed)
-    return { kind: 'loss', message: `call ${side} alone returned ${shown(was)}, and is now refused: ${shown(is)}.` };
+  const isRenamed = !is.hasState && !isRefusal(is.answer) && !isFalse(is.answer) && second !== undefined && isNewlyRefused(is, second);
+  if (isNewlyRefused(was, is) && !isRenamed)
+    return { kind: 'loss', message: `call ${side} alone returned ${shortAnswer(was)}, and is now refused: ${shortAnswer(is)}.` };
   // A failing call that no longer writes may just be rolled back now. Count it only if that write was the raced one, as when counting
   // failed attempts.
-  const isWriteRaced = failedIn(old, 'state') && formerSecond?.answer === was.answer && !was.answer.startsWith('** ');
+  const isWriteRaced = hasFailureOfKind(old, 'state') && formerSecond?.answer === was.answer && !was.answer.startsWith('** ');
   const lost = isRefusal(was.answer) && !isWriteRaced ? undefined : lostWrite(was, is);
   return lost ? { kind: 'worse', message: `call ${side} alone no longer ${lost}.` } : undefined;
 }
@@ -80,26 +85,26 @@ function changeAlone(side: Side, { alone: was, second: formerSecond }: Call, { a
  * These rules assume that the serial orders are correct. A fix for another rule, such as a crash, may legitimately change what a second
  * call does.
  */
-const trustingSerial: readonly string[] = ['race-not-serializable', 'race-nodes-differ', 'race-call-fails'];
+const serialReferenceRules: readonly string[] = ['race-not-serializable', 'race-nodes-differ', 'race-call-fails'];
 
 /**
  * Compares a call's behaviour after the other call. The oracle uses the serial orders as its reference, so a race would also pass if a
  * change put the bug in them.
  */
-function changeAsSecond(side: Side, former: Call, present: Call, old: Check): Change | undefined {
+function changeWhenRunSecond(side: Side, former: CallEffects, present: CallEffects, old: Check): Change | undefined {
   const [was, is] = [former.second, present.second];
-  if (!was || !is || !old.failures.every(({ rule }) => trustingSerial.includes(rule))) return undefined;
+  if (!was || !is || !old.failures.every(({ rule }) => serialReferenceRules.includes(rule))) return undefined;
   const change = (kind: Change['kind'], predicate: string): Change => ({
     kind,
     message: `after the other call, call ${side} ${predicate}`,
   });
-  const wasRefused = isRefusal(was.answer) || isRefused(former.alone, was);
-  const isNowRefused = isRefusal(is.answer) || isRefused(present.alone, is);
+  const wasRefused = isRefusal(was.answer) || isNewlyRefused(former.alone, was);
+  const isNowRefused = isRefusal(is.answer) || isNewlyRefused(present.alone, is);
   // A new refusal counts only if the race used to fail. One that passed may have had the bug in every order, such as a duplicate that a new
   // index now rejects.
   const hasFailed = old.status === 'failed';
   if (hasFailed && was.acts && !wasRefused) {
-    if (isNowRefused) return change('loss', `returned ${shown(was)}, and is now refused: ${shown(is)}.`);
+    if (isNowRefused) return change('loss', `returned ${shortAnswer(was)}, and is now refused: ${shortAnswer(is)}.`);
     if (!is.acts) return change('worse', 'succeeds, but no longer changes any state.');
   }
   const onlyRaised = was.answer.startsWith('** ') || (hasFailed && old.failures.every(({ rule }) => rule === 'race-call-fails'));
@@ -108,15 +113,15 @@ function changeAsSecond(side: Side, former: Call, present: Call, old: Check): Ch
 
   const isAsAlone = is.answer === present.alone.answer;
   if (wasRefused && (isAsAlone || (is.acts && is.shape === present.alone.shape))) {
-    const advice = is.acts || failedIn(old, 'answers') ? '' : ' If it is meant to be idempotent, add `accept :answers, "REASON"`.';
-    return change('worse', `was refused with ${shown(was)}. Now both succeed, even without an overlap.${advice}`);
+    const advice = is.acts || hasFailureOfKind(old, 'answers') ? '' : ' If it is meant to be idempotent, add `accept :answers, "REASON"`.';
+    return change('worse', `was refused with ${shortAnswer(was)}. Now both succeed, even without an overlap.${advice}`);
   }
   // Skip answers with a masked value such as `<id>`: they may differ although their texts are equal.
   if (!hasFailed || !isAsAlone || is.answer.includes('<')) return undefined;
   if ([was.answer, former.alone.answer].includes(is.answer))
     return change(
       'worse',
-      `now returns ${shown(is)}, as it does alone. It used to return ${shown(was)}, and ${shown(former.alone)} alone.`,
+      `now returns ${shortAnswer(is)}, as it does alone. It used to return ${shortAnswer(was)}, and ${shortAnswer(former.alone)} alone.`,
     );
   return is.hasState ? undefined : change('unknown', 'now answers as it does alone, so the race checks nothing. Add `observe`.');
 }

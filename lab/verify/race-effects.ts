@@ -1,7 +1,7 @@
 /** Derives a call's return value and state changes from the serial runs of a race. */
 import type { History, Run, Side, Term } from '../history/race';
 import { type Outcome, outcomesOf } from '../oracles/race/outcome';
-import { createHider } from '../oracles/race/secrets';
+import { createSecretMasker } from '../oracles/race/secrets';
 
 /** The return value and state changes of the last call in a serial run. */
 export interface Effect {
@@ -38,7 +38,7 @@ export function effectOf(history: History, side: Side, isSecond: boolean): Effec
   const mayWrite = run.steps.some((step) => step.side === side && (step.effect === 'write' || step.effect === 'message'));
   const hasState = columns.length + to.observed.length > 0;
   const acts = hasState ? changesObserved || written.length > 0 : mayWrite;
-  const hide = createHider(history.runs);
+  const hide = createSecretMasker(history.runs);
   const parts = new Map(changedParts(bases, runs).map(([path, isChanged]) => [hide(path), isChanged]));
   return { answer: hide(to.answers[side]), shape: to.kinds[side], written, columns, changesObserved, parts, hasState, acts };
 }

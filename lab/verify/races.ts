@@ -1,8 +1,8 @@
 /** Runs the race files on one version, and each of their calls alone. */
 import { mask } from '../../core/text/mask';
-import { runInTurn } from '../race/proof/behaviour';
-import type { Finished } from '../race/proof/judge';
-import { isStuck } from '../race/proof/sightings';
+import { runSerially } from '../race/proof/behaviour';
+import type { FinishedRun } from '../race/proof/judge';
+import { isStuck } from '../race/proof/observations';
 import { type Planner, type RaceOptions, race } from '../race/race';
 import { type Runner, ScenarioError } from '../race/runner';
 import type { Scenario } from '../race/scenario';
@@ -12,12 +12,12 @@ import type { Check } from './result';
 /** `deadline` is a `performance.now()` timestamp. */
 export async function raceChecks(planner: Planner, options: RaceOptions, deadline: number): Promise<readonly Check[]> {
   const behaviour = new Map<string, Pick<Check, 'inTurn' | 'hangs'>>();
-  const afterwards = async ({ lanes, results, sightings }: Finished) => {
+  const afterwards = async ({ lanes, results, sightings }: FinishedRun) => {
     await lanes.map(results, async ({ scenario, failures }, runner) => {
       const hangs = [...sightings.of(scenario).mishaps].filter(isStuck);
       // After `race-nodes-differ`, use one node: serial runs on two nodes would have the bug themselves.
       const sound: Scenario = failures.some(({ rule }) => rule === 'race-nodes-differ') ? { ...scenario, nodes: [1] } : scenario;
-      behaviour.set(scenario.id, { hangs, inTurn: await inTurn(runner, sound, deadline) });
+      behaviour.set(scenario.id, { hangs, inTurn: await serialHistoryOf(runner, sound, deadline) });
     });
   };
   const { results } = await race(planner, { ...options, afterwards });
@@ -39,13 +39,13 @@ export async function raceChecks(planner: Planner, options: RaceOptions, deadlin
  * Runs the scenario's calls serially, and returns the history or an error message. Undefined if the fence blocked something, which could
  * explain any refusal.
  */
-async function inTurn(runner: Runner, scenario: Scenario, deadline: number): Promise<Check['inTurn']> {
+async function serialHistoryOf(runner: Runner, scenario: Scenario, deadline: number): Promise<Check['inTurn']> {
   const blocked: string[] = [];
   await runner.watchFence((target) => blocked.push(target));
   const beforeRun = () => {
     if (performance.now() > deadline) throw new OutOfTime();
   };
-  const history = await runInTurn(runner, scenario, 2, beforeRun, true).catch((error) =>
+  const history = await runSerially(runner, scenario, 2, beforeRun, true).catch((error) =>
     error instanceof ScenarioError ? mask(error.message) : Promise.reject(error),
   );
   return blocked.length > 0 ? undefined : history;

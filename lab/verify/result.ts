@@ -122,7 +122,7 @@ export interface VerifyProgress {
 }
 
 /** The differences in a check's behaviour between the two versions, whether or not it passes. */
-export interface Changes {
+export interface BehaviourChanges {
   /** Losses of availability, as sentences. A file can allow these with `accept_unavailable`. */
   readonly losses: readonly string[];
   readonly others: readonly Reason[];

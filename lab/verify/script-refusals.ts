@@ -1,6 +1,6 @@
 /** Distinguishes a refusal that a scripted drill expects, such as that of a second claim, from a loss of availability. */
-import { shortened } from '../../core/text/words';
-import { isOtherTag, isRefusal, isSuccess } from './answers';
+import { truncateLine } from '../../core/text/words';
+import { isNonSuccessTag, isRefusal, isSuccess } from './answers';
 import type { ScriptCall } from './result';
 
 interface Refusal {
@@ -11,7 +11,7 @@ interface Refusal {
 type Calls = readonly ScriptCall[];
 
 /** Matches errors that mean the service was unavailable, as opposed to the request being invalid. */
-const outage =
+const outageErrorPattern =
   /unavailable|unreachable|quorum|majority|minority|partition|timeout|node_?down|noconnection|disconnected|degraded|replica|no_leader|read_only/;
 
 /**
@@ -21,7 +21,7 @@ const outage =
 export function newRefusal(callee: string, before: Calls, after: Calls, hasFailed: boolean): Refusal | undefined {
   const wasTagged = before.some((call) => call.callee === callee && isSuccess(call.answer));
   const succeeds = (call: ScriptCall) =>
-    call.callee === callee && call.hasReturned && !isRefusal(call.answer) && !(wasTagged && isOtherTag(call.answer));
+    call.callee === callee && call.hasReturned && !isRefusal(call.answer) && !(wasTagged && isNonSuccessTag(call.answer));
   const successes = before.filter(succeeds);
   const refusals = (['whole', 'larger'] as const).flatMap((side) => {
     const calls = after.filter((call) => call.callee === callee && call.side === side);
@@ -33,11 +33,11 @@ export function newRefusal(callee: string, before: Calls, after: Calls, hasFaile
     // A predicate that was true on both sides of a cut tests a role, like `leader?`, so an earlier success does not explain a refusal.
     const isRole = callee.endsWith('?') && side === 'larger' && successes.some((call) => call.side === 'smaller');
     const isUsedUp = earlier.some(succeeds) && !recovers && !isRole;
-    const isExplained = isUsedUp || (hasFailed && mayBeBug(successes, before));
+    const isExplained = isUsedUp || (hasFailed && successesMayBeTheBug(successes, before));
     const where = side === 'larger' ? 'on the larger side' : 'without a fault';
     return {
-      message: `${callee} succeeded ${where}, and is now refused: ${shortened(last.answer, 80)}.`,
-      isLoss: !isExplained || !last.hasReturned || outage.test(last.answer),
+      message: `${callee} succeeded ${where}, and is now refused: ${truncateLine(last.answer, 80)}.`,
+      isLoss: !isExplained || !last.hasReturned || outageErrorPattern.test(last.answer),
     };
   });
   return refusals.find(({ isLoss }) => isLoss) ?? refusals[0];
@@ -47,7 +47,7 @@ export function newRefusal(callee: string, before: Calls, after: Calls, hasFaile
  * Whether the old successes may have been the bug itself: a single one just before the script failed, or a stale value that several nodes
  * returned then.
  */
-function mayBeBug(successes: Calls, before: Calls): boolean {
+function successesMayBeTheBug(successes: Calls, before: Calls): boolean {
   const final = before.at(-1);
   const followsChange = before.some(({ callee }) => callee !== final?.callee);
   const isRead = ({ answer }: ScriptCall) => answer === 'true' || (followsChange && answer !== ':ok' && answer === successes[0]?.answer);

@@ -1,9 +1,9 @@
 /** Derives from a drill's history which services, such as leadership and writes, stayed available. */
 import type { DrillEvent, DrillHistory, EventOf, Label, ScenarioName, Timeline } from '../history/drill';
-import { isAbout, isExclusive, isUnanswered } from '../oracles/drill/invariants';
+import { invariantCovers, isExclusive, isUnanswered } from '../oracles/drill/invariants';
 import { largerSidesOf } from '../oracles/drill/larger-side';
 import { liveHolders, replay } from '../oracles/drill/state';
-import { calledIn } from '../oracles/drill/text';
+import { calledFunctionName } from '../oracles/drill/text';
 import type { ScriptCall, Service } from './result';
 
 /** Returns the services of the majority side during a scenario's faults. Omits those that the drill could not determine. */
@@ -17,7 +17,7 @@ export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: 
     ];
   });
   if (scenario === 'kill' && history.drill.nodes > 2)
-    seen.push({ what: 'accepts writes while a node is down', isProvided: writesWhileDown(timeline.events) });
+    seen.push({ what: 'accepts writes while a node is down', isProvided: acceptsWritesWhileNodeDown(timeline.events) });
   return seen.flatMap(({ what, isProvided }) => (isProvided === undefined ? [] : { what, isProvided }));
 }
 
@@ -25,7 +25,7 @@ export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: 
  * Returns whether any node ever held each exclusive role or accepted a write. Without this a total outage would go unnoticed: it only makes
  * a drill inconclusive, and a scenario without a cut has no majority side.
  */
-export function basicsIn({ drill, clusters, stopped }: DrillHistory): readonly Service[] {
+export function servicesEverProvided({ drill, clusters, stopped }: DrillHistory): readonly Service[] {
   if (stopped) return [];
   const seen = new Map<string, boolean>();
   const note = (what: string, isProvided: boolean) => seen.set(what, seen.get(what) || isProvided);
@@ -37,7 +37,7 @@ export function basicsIn({ drill, clusters, stopped }: DrillHistory): readonly S
       if (event.type !== 'look') continue;
       const holders = [...liveHolders(state).values()].flat();
       for (const invariant of drill.invariants.filter(isExclusive)) {
-        const isHeld = holders.some((holder) => isAbout(invariant, holder));
+        const isHeld = holders.some((holder) => invariantCovers(invariant, holder));
         const wasRead = state.looks.size === drill.nodes && [...state.looks.values()].every((look) => !isUnanswered(look, invariant.name));
         if (isHeld || wasRead) note(`holds "${invariant.name}"`, isHeld);
       }
@@ -45,7 +45,7 @@ export function basicsIn({ drill, clusters, stopped }: DrillHistory): readonly S
   return [...seen].map(([what, isProvided]) => ({ what, isProvided }));
 }
 
-function writesWhileDown(events: readonly DrillEvent[]): boolean | undefined {
+function acceptsWritesWhileNodeDown(events: readonly DrillEvent[]): boolean | undefined {
   const start = events.find((event) => event.type === 'scenario' && event.scenario === 'kill')?.at ?? Infinity;
   const changes = events.filter((event) => event.type === 'node');
   const killed = changes.find(({ at, state }) => at >= start && state === 'killed');
@@ -71,7 +71,7 @@ export function scriptCallsIn({ events }: Timeline, nodes: number): readonly Scr
     else if (event.type === 'node') up.delete(event.node);
     else if (event.type === 'script-call')
       calls.push({
-        callee: calledIn(event.text),
+        callee: calledFunctionName(event.text),
         answer: event.answer,
         hasReturned: event.outcome === 'returned',
         side: sideOf(event.node),

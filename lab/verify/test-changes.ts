@@ -12,11 +12,15 @@ export function testChanges(before: Suite | undefined, after: Suite | undefined,
   const failing = (was: boolean | undefined) => after.results.filter(({ id, passed }) => !passed && former.get(id) === was);
   const { gone, replaced } = missingTests(before, after);
   return [
-    ...about(failing(true), broken, `passed at ${ref}, and now fails.${blocked}`),
-    ...about(gone, 'worse', `passed at ${ref}, and is now deleted or skipped.`),
-    ...about(failing(undefined), before.error || after.blocked ? 'unknown' : 'not-fixed', `fails, and did not run at ${ref}.${blocked}`),
-    ...about(replaced, 'note', `passed at ${ref}, and is now renamed or replaced.`),
-    ...about(failing(false), 'note', `fails as it did at ${ref}.${blocked}`),
+    ...reasonsForTests(failing(true), broken, `passed at ${ref}, and now fails.${blocked}`),
+    ...reasonsForTests(gone, 'worse', `passed at ${ref}, and is now deleted or skipped.`),
+    ...reasonsForTests(
+      failing(undefined),
+      before.error || after.blocked ? 'unknown' : 'not-fixed',
+      `fails, and did not run at ${ref}.${blocked}`,
+    ),
+    ...reasonsForTests(replaced, 'note', `passed at ${ref}, and is now renamed or replaced.`),
+    ...reasonsForTests(failing(false), 'note', `fails as it did at ${ref}.${blocked}`),
   ];
 }
 
@@ -37,5 +41,5 @@ function missingTests(before: Suite, after: Suite): Record<'gone' | 'replaced', 
   return { gone, replaced };
 }
 
-const about = (tests: readonly TestResult[], kind: Reason['kind'], predicate: string): readonly Reason[] =>
+const reasonsForTests = (tests: readonly TestResult[], kind: Reason['kind'], predicate: string): readonly Reason[] =>
   tests.map(({ id, path, line }) => ({ kind, message: `${id}: it ${predicate}`, place: { path, line } }));

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { mask } from '../../core/text/mask';
-import { metText } from '../history/fence';
+import { blockedAccessText } from '../history/fence';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import { entriesOf } from '../nodes/directories';
 import { appsPathOf, resume } from '../nodes/project';
@@ -47,7 +47,7 @@ export async function runTests(options: LabOptions, deadline: number, onOpen: (l
       (results): Suite => ({ results, skipped }),
       (error) => (error instanceof Rejection ? { results: [], error: mask(error.message) } : Promise.reject(error)),
     );
-    return { ...suite, ...(met.length > 0 && { blocked: metText(met) }) };
+    return { ...suite, ...(met.length > 0 && { blocked: blockedAccessText(met) }) };
   } finally {
     await lab.close();
   }

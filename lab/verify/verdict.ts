@@ -1,28 +1,28 @@
 /** Computes the verdict from the results of both versions, without side effects. */
-import { counted } from '../../core/text/words';
+import { countWithNoun } from '../../core/text/words';
 import { drillLosses } from './drill-losses';
 import { raceChanges } from './race-changes';
 import type { Check, Comparison, Failure, Reason, Verdict } from './result';
 import { testChanges } from './test-changes';
 
 /** A drill must pass this many times, because its result depends on timing. */
-export const drillRuns = 3;
+export const minDrillRuns = 3;
 
-const byGravity: readonly Reason['kind'][] = ['worse', 'not-fixed', 'unknown', 'accepted', 'note'];
+const kindsBySeverity: readonly Reason['kind'][] = ['worse', 'not-fixed', 'unknown', 'accepted', 'note'];
 
 interface Context {
   readonly ref: string;
   readonly silenced: ReadonlySet<Failure>;
   /** Whether a failure of any race or drill file has been fixed. */
-  readonly hasCure: boolean;
+  readonly hasFixedFailure: boolean;
 }
 
 /** `silenced` has the failures of both versions that a comment, a baseline or a setting of that version hides. */
 export function verdictOf({ ref, before, after, problems, edited = [] }: Comparison, silenced: ReadonlySet<Failure> = new Set()): Verdict {
   const pairs = after.checks.map((now) => ({ now, old: before.checks.find(({ id }) => id === now.id) }));
   const reproduced = before.checks.filter(({ kind, status }) => kind !== 'default' && status === 'failed');
-  const cured = pairs.filter(({ now, old }) => old && reproduced.includes(old) && isCured(old, now));
-  const context = { ref, silenced, hasCure: cured.length > 0 };
+  const fixedPairs = pairs.filter(({ now, old }) => old && reproduced.includes(old) && hasFixedFailure(old, now));
+  const context = { ref, silenced, hasFixedFailure: fixedPairs.length > 0 };
   const missed = problems.length > 0 ? [] : reproduced.filter((check) => !pairs.some(({ old }) => old === check));
   const reasons = [
     ...pairs.flatMap(({ now, old }) =>
@@ -37,28 +37,28 @@ export function verdictOf({ ref, before, after, problems, edited = [] }: Compari
     ...[...problems, ...missed.map(({ name }) => `${name}: it did not run again.`)].map(
       (message): Reason => ({ kind: 'unknown', message }),
     ),
-  ].sort((x, y) => byGravity.indexOf(x.kind) - byGravity.indexOf(y.kind));
+  ].sort((x, y) => kindsBySeverity.indexOf(x.kind) - kindsBySeverity.indexOf(y.kind));
 
   const has = (wanted: Reason['kind']) => reasons.some(({ kind }) => kind === wanted);
   const conclude = (verdict: Verdict['verdict'], conclusion: string): Verdict => ({ verdict, conclusion, reasons });
   if (has('worse')) return conclude('worse', `Worse: something that worked at ${ref} no longer does.`);
   if (has('not-fixed')) return conclude('not-fixed', 'Not fixed: it still fails.');
   if (has('unknown')) return conclude('not-reproduced', 'Not reproduced: the run could not tell whether it is fixed.');
-  if (cured.length === 0) return conclude('not-reproduced', `Not reproduced: no race or drill file failed at ${ref}.`);
+  if (fixedPairs.length === 0) return conclude('not-reproduced', `Not reproduced: no race or drill file failed at ${ref}.`);
   const rest = has('accepted') ? 'with an accepted loss of availability' : 'and nothing is worse';
   return conclude('fixed', `Fixed: what failed at ${ref} now passes, ${rest}.`);
 }
 
-const withRule = ({ rule }: Failure, check: Check | undefined): readonly Failure[] =>
+const failuresWithSameRule = ({ rule }: Failure, check: Check | undefined): readonly Failure[] =>
   check?.failures.filter((failure) => failure.rule === rule) ?? [];
 
-const isCured = (old: Check, now: Check): boolean =>
-  (now.status === 'passed' || now.status === 'failed') && old.failures.some((failure) => withRule(failure, now).length === 0);
+const hasFixedFailure = (old: Check, now: Check): boolean =>
+  (now.status === 'passed' || now.status === 'failed') && old.failures.some((failure) => failuresWithSameRule(failure, now).length === 0);
 
 function statusReasons(old: Check | undefined, now: Check, context: Context): readonly Reason[] {
-  const { ref, hasCure } = context;
+  const { ref, hasFixedFailure } = context;
   const isDefault = now.kind === 'default';
-  if (now.status === 'failed') return [isDefault ? defaultFailure(old, now, ref) : fileFailure(old, now, context)];
+  if (now.status === 'failed') return [isDefault ? defaultScenarioFailureReason(old, now, ref) : fileFailureReason(old, now, context)];
   if (now.status === 'skipped') {
     const hasApplied = !isDefault && old?.status === 'failed';
     return hasApplied ? [{ kind: 'unknown', message: `it failed at ${ref}, and is now skipped: ${now.reason}` }] : [];
@@ -68,13 +68,13 @@ function statusReasons(old: Check | undefined, now: Check, context: Context): re
     return [{ kind: hadNoPass ? 'note' : 'unknown', message: `inconclusive: ${now.reason}` }];
   }
   if (isDefault) return [];
-  if (now.kind === 'drill' && (now.runs ?? 0) < drillRuns)
-    return [{ kind: 'unknown', message: `it passed in only ${counted(now.runs ?? 0, 'run')} of ${drillRuns}.` }];
-  return old?.status === 'inconclusive' ? [{ kind: hasCure ? 'note' : 'unknown', message: `inconclusive at ${ref}: ${old.reason}` }] : [];
+  if (now.kind === 'drill' && (now.runs ?? 0) < minDrillRuns)
+    return [{ kind: 'unknown', message: `it passed in only ${countWithNoun(now.runs ?? 0, 'run')} of ${minDrillRuns}.` }];
+  return old?.status === 'inconclusive' ? [{ kind: hasFixedFailure ? 'note' : 'unknown', message: `inconclusive at ${ref}: ${old.reason}` }] : [];
 }
 
-function defaultFailure(old: Check | undefined, now: Check, ref: string): Reason {
-  const added = now.failures.find((failure) => withRule(failure, old).length === 0);
+function defaultScenarioFailureReason(old: Check | undefined, now: Check, ref: string): Reason {
+  const added = now.failures.find((failure) => failuresWithSameRule(failure, old).length === 0);
   const message = (added ?? now.failures[0])?.message;
   if (old?.status === 'passed') return { kind: 'worse', message: `it passed at ${ref}, and now fails: ${message}` };
   if (old?.status !== 'failed') return { kind: 'unknown', message: `it fails, and has no result at ${ref}: ${message}` };
@@ -82,15 +82,17 @@ function defaultFailure(old: Check | undefined, now: Check, ref: string): Reason
   return { kind: 'note', message: `it fails as it did at ${ref}: ${message}` };
 }
 
-function fileFailure(old: Check | undefined, now: Check, { ref, silenced, hasCure }: Context): Reason {
+function fileFailureReason(old: Check | undefined, now: Check, { ref, silenced, hasFixedFailure }: Context): Reason {
   const message = now.failures[0]?.message;
   if (old?.status === 'passed') return { kind: 'worse', message: `it passed at ${ref}, and now fails: ${message}` };
   const reported = now.failures.find((failure) => !silenced.has(failure));
   if (reported) return { kind: 'not-fixed', message: reported.message };
   // An edit moves lines, so failures are matched by their rule.
-  const hidden = now.failures.find((each) => withRule(each, now).length > withRule(each, old).filter((one) => silenced.has(one)).length);
+  const hidden = now.failures.find(
+    (each) => failuresWithSameRule(each, now).length > failuresWithSameRule(each, old).filter((one) => silenced.has(one)).length,
+  );
   if (hidden) return { kind: 'not-fixed', message: `a comment, a baseline or a setting now silences ${hidden.rule}: ${hidden.message}` };
-  return { kind: hasCure ? 'note' : 'not-fixed', message: `it fails, and is silenced as it was at ${ref}: ${message}` };
+  return { kind: hasFixedFailure ? 'note' : 'not-fixed', message: `it fails, and is silenced as it was at ${ref}: ${message}` };
 }
 
 function behaviourReasons(old: Check, now: Check): readonly Reason[] {

@@ -14,14 +14,14 @@ import type { RaceEvent } from '../race/result';
 import { planFiles } from '../race/written';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import type { FileArgument } from '../written';
-import { type Base, findBase } from './base';
+import { type BaseCommit, findBase } from './base';
 import { buildKey, contentKey, ResultCache } from './cache';
 import { defaultDrillOf, drillChecks } from './drills';
-import { unlessFunctionIsMissing } from './missing-function';
+import { inconclusiveIfFunctionMissing } from './missing-function';
 import { raceChecks } from './races';
 import type { Check, Comparison, VerifyProgress, VerifyRun, VersionResults } from './result';
 import { hasTests, isTestFile, runTests } from './tests';
-import { drillRuns, verdictOf } from './verdict';
+import { minDrillRuns, verdictOf } from './verdict';
 
 export interface VerifyOptions extends LabOptions, Pick<DrillOptions, 'shard' | 'serial'> {
   readonly ref: string;
@@ -38,12 +38,12 @@ export interface VerifyOptions extends LabOptions, Pick<DrillOptions, 'shard' | 
   onEvent(event: VerifyProgress): void;
 }
 
-type PartOptions = Omit<VerifyOptions, 'onEvent'> & { onEvent(event: RaceEvent | DrillProgress): void };
+type PhaseOptions = Omit<VerifyOptions, 'onEvent'> & { onEvent(event: RaceEvent | DrillProgress): void };
 
 /** One phase of verification, run on both versions: the races, the drills, the tests or the default scenarios. */
-interface Part {
+interface Phase {
   readonly name: string;
-  run(options: PartOptions, onOpen: (lab: Lab) => void): Promise<VersionResults>;
+  run(options: PhaseOptions, onOpen: (lab: Lab) => void): Promise<VersionResults>;
   /** The phase's own inputs to the cache key, besides the commit, the build and the lab's flags. */
   readonly inputs: unknown;
   /** Whether the working tree's results make it unnecessary to run the old commit. */
@@ -70,7 +70,7 @@ class Verification implements Comparison {
 
   constructor(
     private readonly options: VerifyOptions,
-    private readonly base: Base,
+    private readonly base: BaseCommit,
   ) {
     this.ref = options.ref;
     this.#cache = new ResultCache(path.join(options.cache, 'lab', 'verified'));
@@ -79,15 +79,15 @@ class Verification implements Comparison {
 
   async run(): Promise<VerifyRun> {
     let stop: Stop | undefined;
-    for (const part of this.#parts()) {
+    for (const phase of this.#parts()) {
       try {
-        await this.#compare(part);
+        await this.#compare(phase);
       } catch (error) {
         stop = stopOf(error, this.options.signal);
         if (!stop && (!(error instanceof LabError) || this.after.checks.length === 0)) throw error;
         const { message } = stop ?? (error as LabError);
         const isRepeated = this.problems.some((problem) => problem.includes(message.split('\n')[0] ?? message));
-        this.problems.push(`The ${part.name} were not compared${isRepeated ? ', for the same reason.' : `: ${message}`}`);
+        this.problems.push(`The ${phase.name} were not compared${isRepeated ? ', for the same reason.' : `: ${message}`}`);
         if (stop) break;
       }
     }
@@ -96,7 +96,7 @@ class Verification implements Comparison {
   }
 
   /** Yields the phases lazily, because each choice can depend on earlier results. */
-  *#parts(): Iterable<Part> {
+  *#parts(): Iterable<Phase> {
     const { races, drills, runsTests } = this.options;
     if (races.length > 0) yield this.#races();
     if (drills.length > 0) yield this.#drills();
@@ -110,7 +110,7 @@ class Verification implements Comparison {
     if (this.#specs.length > 0 && verdictOf(this).verdict !== 'worse') yield this.#defaults();
   }
 
-  #races(): Part {
+  #races(): Phase {
     const { races, race } = this.options;
     return {
       name: 'races',
@@ -125,7 +125,7 @@ class Verification implements Comparison {
     };
   }
 
-  #drills(): Part {
+  #drills(): Phase {
     const { drills, drill } = this.options;
     const { repeat, ...overrides } = drill;
     return {
@@ -135,7 +135,7 @@ class Verification implements Comparison {
         const planner = async (lab: Lab) => {
           onOpen(lab);
           if (options.at === undefined) this.#specs = await planDrillFiles(drills)(lab);
-          return this.#specs.map((spec) => ({ ...spec, repeat: Math.max(drillRuns, repeat ?? spec.repeat ?? 1) }));
+          return this.#specs.map((spec) => ({ ...spec, repeat: Math.max(minDrillRuns, repeat ?? spec.repeat ?? 1) }));
         };
         return { checks: await drillChecks('drill', planner, { ...options, overrides }) };
       },
@@ -144,7 +144,7 @@ class Verification implements Comparison {
     };
   }
 
-  #defaults(): Part {
+  #defaults(): Phase {
     const spec = defaultDrillOf(this.#specs, this.options.drill);
     return {
       name: 'default scenarios',
@@ -161,12 +161,12 @@ class Verification implements Comparison {
   }
 
   /** The working tree runs first, so that a mistake in it or in a file shows at once. */
-  async #compare(part: Part): Promise<void> {
+  async #compare(phase: Phase): Promise<void> {
     const { env, bundle, offline, nodeNames, databaseHosts, copies, shard, serial, readsCache, progress } = this.options;
     const { root, commit, ignored } = this.base;
     const inputs = [
-      part.name,
-      part.inputs,
+      phase.name,
+      phase.inputs,
       root,
       commit,
       [bundle, ...ignored].map(contentKey),
@@ -177,24 +177,24 @@ class Verification implements Comparison {
       shard,
       serial,
     ];
-    const after = await this.#run(part, undefined, ({ project }) => inputs.push(buildKey(project, env)));
-    this.after = joined(this.after, after);
+    const after = await this.#run(phase, undefined, ({ project }) => inputs.push(buildKey(project, env)));
+    this.after = mergeResults(this.after, after);
     this.#throwIfStopped();
-    if (part.suffices?.(after)) return;
+    if (phase.suffices?.(after)) return;
 
     const key = digest(JSON.stringify(inputs));
     const kept = readsCache ? this.#cache.read<VersionResults>(key) : undefined;
-    if (kept) progress?.(`Reusing the results of the ${part.name} at ${this.ref}`);
+    if (kept) progress?.(`Reusing the results of the ${phase.name} at ${this.ref}`);
     this.#isReused ||= kept !== undefined;
-    const before = kept ?? (await this.#runAtCommit(part, after));
-    this.before = joined(this.before, before);
+    const before = kept ?? (await this.#runAtCommit(phase, after));
+    this.before = mergeResults(this.before, before);
     this.#throwIfStopped();
-    if (!kept && isConclusive(before) && (part.isRepeatable?.() ?? true)) this.#cache.write(key, before);
+    if (!kept && isConclusive(before) && (phase.isRepeatable?.() ?? true)) this.#cache.write(key, before);
   }
 
-  async #runAtCommit(part: Part, after: VersionResults): Promise<VersionResults> {
+  async #runAtCommit(phase: Phase, after: VersionResults): Promise<VersionResults> {
     const { root, commit } = this.base;
-    const results = await this.#run(part, commit, () => {}).catch((error): VersionResults => {
+    const results = await this.#run(phase, commit, () => {}).catch((error): VersionResults => {
       if (!(error instanceof LabError)) throw error;
       const reason = error.message.replaceAll(commit, this.ref);
       if (!(error instanceof ExpressionError)) throw new LabError(reason);
@@ -203,13 +203,13 @@ class Verification implements Comparison {
       };
     });
     const sourceOf = ({ place }: Check) => (place ? readFileSync(path.resolve(root, place.path), 'utf8') : '');
-    return { ...results, checks: results.checks.map((check) => unlessFunctionIsMissing(check, sourceOf(check))) };
+    return { ...results, checks: results.checks.map((check) => inconclusiveIfFunctionMissing(check, sourceOf(check))) };
   }
 
-  async #run(part: Part, at: string | undefined, onOpen: (lab: Lab) => void): Promise<VersionResults> {
+  async #run(phase: Phase, at: string | undefined, onOpen: (lab: Lab) => void): Promise<VersionResults> {
     this.#throwIfStopped();
     const { options } = this;
-    const text = `${part.name} ${at ? `at ${this.ref}` : 'in the working tree'}`;
+    const text = `${phase.name} ${at ? `at ${this.ref}` : 'in the working tree'}`;
     let isAnnounced = false;
     // Each phase opens a new lab, so show each notice only once. A notice ends in a period; other messages name a stage.
     const progress = (message: string) => {
@@ -219,12 +219,12 @@ class Verification implements Comparison {
       if (!isAnnounced) options.progress?.(`Running the ${text}`);
       isAnnounced = true;
     };
-    const onEvent: PartOptions['onEvent'] = (event) => {
+    const onEvent: PhaseOptions['onEvent'] = (event) => {
       if (event.type === 'progress')
         options.onEvent({ type: 'progress', finished: event.finished, total: event.total, remainingMs: event.remainingMs, text });
     };
     const budgetMs = options.budgetMs && this.#deadline - performance.now();
-    return part.run({ ...options, at, budgetMs, progress, onEvent }, onOpen);
+    return phase.run({ ...options, at, budgetMs, progress, onEvent }, onOpen);
   }
 
   #throwIfStopped(): void {
@@ -233,7 +233,7 @@ class Verification implements Comparison {
   }
 }
 
-const joined = (x: VersionResults, y: VersionResults): VersionResults => ({ ...x, ...y, checks: [...x.checks, ...y.checks] });
+const mergeResults = (x: VersionResults, y: VersionResults): VersionResults => ({ ...x, ...y, checks: [...x.checks, ...y.checks] });
 
 const isConclusive = ({ checks, tests }: VersionResults): boolean =>
   !tests?.error && !tests?.blocked && checks.every(({ status, inTurn }) => status !== 'inconclusive' && typeof inTurn !== 'string');

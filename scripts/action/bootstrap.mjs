@@ -14,7 +14,7 @@ const unusedTools = /^(?:@biomejs|@microsoft|@types|@vscode)\/|^(?:axe-core|moch
 
 try {
   const [step, target = ''] = process.argv.slice(2);
-  if (step === 'node') offerNode();
+  if (step === 'node') outputNodePath();
   else if (step === 'identify') identify();
   else if (!isBuilt(target)) build(target);
 } catch (error) {
@@ -23,7 +23,7 @@ try {
 }
 
 /** Sets the step output `path` to the running Node. Throws if it cannot build Netsplit. */
-function offerNode() {
+function outputNodePath() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   if (major < 20 || (major === 20 && minor < 10) || !searched.some((folder) => existsSync(path.join(folder, 'npm'))))
     throw new Error('Netsplit needs Node 20.10 or later, with npm.');

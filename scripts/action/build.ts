@@ -2,7 +2,7 @@
 import { cpSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { bundle } from '../bundling/bundle';
-import { commonjs } from '../bundling/options';
+import { commonjsOptions } from '../bundling/options';
 import { buildProducts } from '../bundling/products';
 import { root } from '../root';
 
@@ -10,4 +10,4 @@ await buildProducts();
 const { files }: { files: readonly string[] } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 for (const file of ['package.json', 'docs', ...files.filter((name) => name.startsWith('dist/'))])
   cpSync(path.join(root, file), path.join(root, 'out/action', file), { recursive: true });
-await bundle({ ...commonjs, entryPoints: ['cli/src/action/main.ts'], outfile: 'out/action/dist/action.js' });
+await bundle({ ...commonjsOptions, entryPoints: ['cli/src/action/main.ts'], outfile: 'out/action/dist/action.js' });

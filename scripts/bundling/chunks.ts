@@ -5,7 +5,7 @@ import path from 'node:path';
 import type { Metafile, Plugin } from 'esbuild';
 import { root } from '../root';
 import { bundle } from './bundle';
-import { everywhere } from './options';
+import { universalOptions } from './options';
 import { protocolTypesAsCommonjs } from './plugins';
 import { readText } from './text-files';
 
@@ -22,9 +22,9 @@ export interface Chunk {
 /** Returns the chunks of these entry points, and the source files that are in them. */
 export async function splitIntoChunks(entryPoints: string[]): Promise<{ chunks: readonly Chunk[]; inputs: readonly string[] }> {
   const { metafile, outputFiles = [] } = await bundle({
-    ...everywhere,
+    ...universalOptions,
     entryPoints,
-    plugins: [...everywhere.plugins, requiredExternals, protocolTypesAsCommonjs],
+    plugins: [...universalOptions.plugins, requiredExternals, protocolTypesAsCommonjs],
     banner: {},
     format: 'esm',
     splitting: true,

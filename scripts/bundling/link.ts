@@ -4,7 +4,7 @@ import path from 'node:path';
 import { Script } from 'node:vm';
 import { chunkMarker, compileSharedChunks, type SharedChunks, sharedMarker } from '../../cli/src/process/shared-chunks';
 import type { Chunk } from './chunks';
-import { everywhere } from './options';
+import { universalOptions } from './options';
 
 export interface Bundle {
   readonly entry: string;
@@ -56,7 +56,7 @@ export function link(bundles: readonly Bundle[], chunks: readonly Chunk[]): Read
 function sourceOf(entry: string, own: readonly Chunk[], shared: SharedChunks): string {
   const definitions = own.map(({ id, body }) => `${chunkMarker}${id}\n"${id}":(function(){${body}}),`);
   return `(function () {
-${everywhere.banner.js}
+${universalOptions.banner.js}
 const chunkTable = {${sharedMarker}${JSON.stringify(shared)}${definitions.join('')}${chunkMarker}end
 };
 const requireExternal = (name) => require(name);

@@ -4,7 +4,17 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { BuildOptions } from 'esbuild';
 import { root } from '../root';
-import { agentSources, decoders, embeddedText, gzippedWasm, prose, rulePages, withoutBuffer, withoutForms, withoutZod3 } from './plugins';
+import {
+  agentSources,
+  decoders,
+  embeddedText,
+  gzippedWasm,
+  markdownLoader,
+  rulePages,
+  withoutBuffer,
+  withoutSchemaValidator,
+  withoutZod3,
+} from './plugins';
 
 const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
@@ -12,20 +22,20 @@ const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'ut
 const define = { NETSPLIT_VERSION: JSON.stringify(version) };
 
 /** `mainFields` prefers `module`, because some packages' `main` builds cannot be bundled. */
-const shared = {
+const baseOptions = {
   absWorkingDir: root,
   bundle: true,
   target: 'es2022',
   mainFields: ['module', 'main'],
   define,
-  plugins: [gzippedWasm(decoders.node), agentSources, rulePages(decoders.node), prose, embeddedText],
+  plugins: [gzippedWasm(decoders.node), agentSources, rulePages(decoders.node), markdownLoader, embeddedText],
   logLevel: 'warning',
   legalComments: 'none',
 } satisfies BuildOptions;
 
 /** CommonJS for Node and VS Code. The parser's library asks for `import.meta.url`, which CommonJS does not have. */
-export const commonjs = {
-  ...shared,
+export const commonjsOptions = {
+  ...baseOptions,
   platform: 'node',
   format: 'cjs',
   define: { ...define, 'import.meta.url': 'importMetaUrl' },
@@ -33,11 +43,11 @@ export const commonjs = {
 } satisfies BuildOptions;
 
 /** A single file for a worker or web page, which cannot load modules. `import.meta.url` is a dummy: the parser never needs it here. */
-export const browser = {
-  ...shared,
+export const browserOptions = {
+  ...baseOptions,
   platform: 'browser',
   external: ['node:zlib'],
-  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages(decoders.anywhere), prose, embeddedText],
+  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages(decoders.anywhere), markdownLoader, embeddedText],
   mainFields: ['browser', 'module', 'main'],
   define: { ...define, 'import.meta.url': '"file:///"' },
 } satisfies BuildOptions;
@@ -46,10 +56,10 @@ export const browser = {
  * A bundle that runs both in Node and in a browser worker, so that the extension ships the parser, rules and design engine once. Node-only
  * code is loaded lazily. VS Code's libraries have an entry point for each host.
  */
-export const everywhere = {
-  ...commonjs,
+export const universalOptions = {
+  ...commonjsOptions,
   conditions: ['node', 'browser', 'module'],
-  plugins: [...browser.plugins, withoutForms, withoutZod3, withoutBuffer],
+  plugins: [...browserOptions.plugins, withoutSchemaValidator, withoutZod3, withoutBuffer],
   // Use the browser build of `yaml`: its Node build imports Node modules unnecessarily.
   alias: { yaml: path.join(root, 'node_modules/yaml/browser/index.js') },
   banner: {
@@ -58,8 +68,8 @@ export const everywhere = {
 } satisfies BuildOptions;
 
 /** ES modules for Node, with source maps. The banner defines `require` for bundled CommonJS libraries. */
-export const modules = {
-  ...shared,
+export const esmOptions = {
+  ...baseOptions,
   platform: 'node',
   format: 'esm',
   outExtension: { '.js': '.mjs' },
@@ -70,4 +80,4 @@ export const modules = {
 } satisfies BuildOptions;
 
 /** For `scripts/run.mjs`. */
-export const forScripts: BuildOptions = { ...modules, sourcemap: false };
+export const forScripts: BuildOptions = { ...esmOptions, sourcemap: false };

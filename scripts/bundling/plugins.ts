@@ -10,15 +10,15 @@ import { readDocument } from '../../design/shared/read-prose';
 import { root } from '../root';
 import { readText } from './text-files';
 
-const made = new Map<string, string>();
+const conversionCache = new Map<string, string>();
 
 /** Call this before a rebuild in the same process, so that changed files are read again. */
-export const clearPluginCache = (): void => made.clear();
+export const clearPluginCache = (): void => conversionCache.clear();
 
 /** Caches a file's conversion, because several bundles embed the same file. */
-function once(file: string, make: () => string): string {
-  const text = made.get(file) ?? make();
-  made.set(file, text);
+function cachedConversion(file: string, make: () => string): string {
+  const text = conversionCache.get(file) ?? make();
+  conversionCache.set(file, text);
   return text;
 }
 
@@ -31,7 +31,7 @@ function moduleOf(make: () => string): OnLoadResult {
   }
 }
 
-const packed = (data: string | Buffer): string => gzipSync(data, { level: 9 }).toString('base64');
+const gzipBase64 = (data: string | Buffer): string => gzipSync(data, { level: 9 }).toString('base64');
 
 /**
  * Source code for `decode`, which turns base64-encoded gzip into bytes. The portable fallback for browsers is ten times slower than Node's
@@ -55,7 +55,7 @@ export const gzippedWasm = (decoder: string): Plugin => ({
   name: 'gzipped-wasm',
   setup(build) {
     build.onLoad({ filter: /\.wasm$/ }, ({ path: file }) => ({
-      contents: `${decoder}\nexport default () => decode("${once(file, () => packed(readFileSync(file)))}");`,
+      contents: `${decoder}\nexport default () => decode("${cachedConversion(file, () => gzipBase64(readFileSync(file)))}");`,
       resolveDir: root,
     }));
   },
@@ -70,7 +70,7 @@ export const embeddedText: Plugin = {
 };
 
 /** Strips docs and full-line comments from Elixir source. Preserves line numbers and other heredocs. */
-function withoutProse(source: string): string {
+function stripDocsAndComments(source: string): string {
   const pieces = /^ *(?:@(?:module|type)?doc (?:"""[\s\S]*?"""|".*")|#(?: .*)?)$|("""[\s\S]*?""")/gm;
   return source.replace(pieces, (piece, heredoc?: string) => heredoc ?? piece.replace(/.+/g, ''));
 }
@@ -87,7 +87,7 @@ export const agentSources: Plugin = {
         files
           .map((file) => file.replaceAll(path.sep, '/'))
           .sort()
-          .map((file) => [file, withoutProse(readText(path.join(folder, file)))]),
+          .map((file) => [file, stripDocsAndComments(readText(path.join(folder, file)))]),
       );
       if (!build.initialOptions.minify) return { contents: `export default ${JSON.stringify(sources)};` };
       // Brotli packs this a fifth smaller than the VSIX's deflate does. It takes a second, so only the product gets it.
@@ -101,7 +101,7 @@ export default JSON.parse(brotliDecompressSync(Buffer.from("${base64}", 'base64'
 };
 
 /** Stubs the MCP SDK's JSON Schema validator. Only servers that ask the user to fill in forms need it, and Netsplit's does not. */
-export const withoutForms: Plugin = {
+export const withoutSchemaValidator: Plugin = {
   name: 'without-forms',
   setup(build) {
     build.onLoad({ filter: /\bmodelcontextprotocol\b.+\bajv-provider\.js$/ }, () => ({
@@ -152,7 +152,7 @@ export const rulePages = (decoder: string): Plugin => ({
     build.onResolve({ filter: /^netsplit:rule-pages$/ }, () => ({ path: 'rule-pages', namespace: 'netsplit' }));
     build.onLoad({ filter: /^rule-pages$/, namespace: 'netsplit' }, () =>
       moduleOf(() => {
-        const pages = once('docs/rules', () => packed(JSON.stringify(readRulePages())));
+        const pages = cachedConversion('docs/rules', () => gzipBase64(JSON.stringify(readRulePages())));
         return `${decoder}\nexport default () => JSON.parse(new TextDecoder().decode(decode("${pages}")));`;
       }),
     );
@@ -172,7 +172,7 @@ function readRulePages(): Record<string, Page> {
 }
 
 /** Loads an imported Markdown file as its parsed fields and sections, or with `?raw` as text. */
-export const prose: Plugin = {
+export const markdownLoader: Plugin = {
   name: 'prose',
   setup(build) {
     build.onLoad({ filter: /\.md$/ }, ({ path: file, suffix }) =>
@@ -180,7 +180,7 @@ export const prose: Plugin = {
     );
     build.onLoad({ filter: /\.md$/ }, ({ path: file }) =>
       moduleOf(() =>
-        once(
+        cachedConversion(
           file,
           () => `export default ${JSON.stringify(readDocument(path.relative(root, file).replaceAll(path.sep, '/'), readText(file)))};`,
         ),

@@ -5,8 +5,8 @@ import { root } from '../root';
 import { bundle } from './bundle';
 import { splitIntoChunks } from './chunks';
 import { type Bundle, link } from './link';
-import { commonjs } from './options';
-import { unlessBuilt } from './stamp';
+import { commonjsOptions } from './options';
+import { buildIfStale } from './stamp';
 import { readText } from './text-files';
 
 /** The order decides which file holds a shared chunk: see `link`. */
@@ -28,13 +28,13 @@ const loaders = [
 /** Builds `dist/`, unless it is up to date, and returns its files, relative to the repository. */
 export async function buildProducts(): Promise<readonly string[]> {
   const outputs = [...[...loaders, ...bundles].map(({ outfile }) => outfile), licenses];
-  await unlessBuilt(outputs, build);
+  await buildIfStale(outputs, build);
   return outputs;
 }
 
 async function build(): Promise<void> {
   const { chunks, inputs } = await splitIntoChunks(bundles.map(({ entry }) => entry));
-  await Promise.all(loaders.map((loader) => bundle({ ...commonjs, ...loader, minify: true })));
+  await Promise.all(loaders.map((loader) => bundle({ ...commonjsOptions, ...loader, minify: true })));
   chmodSync(path.join(root, 'dist/cli.js'), 0o755);
   for (const [file, source] of link(bundles, chunks)) writeFileSync(path.join(root, file), source);
   writeFileSync(path.join(root, licenses), licensesOf(inputs));

@@ -4,11 +4,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import path from 'node:path';
 import { root } from '../root';
 
-const folders = ['cli', 'client', 'core', 'design', 'docs/rules', 'doctor', 'host', 'lab', 'scripts', 'server', 'snippets'];
+const sourceFolders = ['cli', 'client', 'core', 'design', 'docs/rules', 'doctor', 'host', 'lab', 'scripts', 'server', 'snippets'];
 const files = ['package.json', 'tsconfig.json', 'package-lock.json'];
 
 /** Calls `build` unless neither the sources nor the `outputs` have changed since it last ran. */
-export async function unlessBuilt(outputs: readonly string[], build: () => Promise<void>): Promise<void> {
+export async function buildIfStale(outputs: readonly string[], build: () => Promise<void>): Promise<void> {
   const sources = stampOfSources();
   const file = path.join(root, 'out/built.txt');
   const stamp = () => `${process.version} ${sources} ${stampOf(outputs)}`;
@@ -20,7 +20,7 @@ export async function unlessBuilt(outputs: readonly string[], build: () => Promi
 
 /** A hash that changes when a source, or one of the files and folders in `more`, is edited, added or removed. */
 export function stampOfSources(more: readonly string[] = []): string {
-  return stampOf([...folders, ...files, ...more].flatMap(filesAt));
+  return stampOf([...sourceFolders, ...files, ...more].flatMap(filesAt));
 }
 
 function filesAt(name: string): readonly string[] {

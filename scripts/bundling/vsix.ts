@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { extensionPage } from '../../client/extension-page';
-import { inEditor } from '../../client/webview/wording';
+import { rewordForEditor } from '../../client/webview/wording';
 import { root } from '../root';
 import { copyWithLf, readText } from './text-files';
 
@@ -26,14 +26,14 @@ export const assets = [
 ];
 
 /** JSON that only VS Code reads, which is shipped without its white space. */
-const data = ['client/netsplit.schema.json', 'snippets/elixir.code-snippets'];
+const minifiedJsonFiles = ['client/netsplit.schema.json', 'snippets/elixir.code-snippets'];
 
 /**
  * The extension's Details page. VS Code loads images and follows links there only over HTTP(S), so the repository's README would not work.
  */
-const page = 'client/extension-page.md';
+const detailsPagePath = 'client/extension-page.md';
 
-const budget = 3_000_000;
+const maxVsixBytes = 3_000_000;
 
 /** Packages the already built extension as `file`, and returns its size in bytes. Throws if it exceeds `maxVsixBytes`. */
 export async function packageExtension(file: string): Promise<number> {
@@ -46,19 +46,20 @@ export async function packageExtension(file: string): Promise<number> {
   const { createVSIX } = await import('@vscode/vsce');
   await createVSIX({ cwd: stage, packagePath: file, dependencies: false, allowMissingRepository: true });
   const { size } = statSync(file);
-  if (size > budget) throw new Error(`The extension weighs ${size} bytes compressed; ${budget} are allowed.`);
+  if (size > maxVsixBytes) throw new Error(`The extension weighs ${size} bytes compressed; ${maxVsixBytes} are allowed.`);
   return size;
 }
 
 /** Writes the manifest and every other file of the extension, except `builtParts`, into the folder `stage`. */
 export function stageAssets(stage: string): void {
   for (const part of assets) copyWithLf(path.join(root, part), path.join(stage, part));
-  for (const part of data) writeFileSync(path.join(stage, part), JSON.stringify(JSON.parse(readFileSync(path.join(root, part), 'utf8'))));
+  for (const part of minifiedJsonFiles)
+    writeFileSync(path.join(stage, part), JSON.stringify(JSON.parse(readFileSync(path.join(root, part), 'utf8'))));
   // Strip relative links, which VS Code cannot follow.
   const changes = path.join(stage, 'CHANGELOG.md');
   writeFileSync(changes, readFileSync(changes, 'utf8').replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1'));
   rewordPages(path.join(stage, 'docs/rules'));
-  writeFileSync(path.join(stage, 'README.md'), extensionPage(readText(path.join(root, page)), process.env.NETSPLIT_IMAGES_URL));
+  writeFileSync(path.join(stage, 'README.md'), extensionPage(readText(path.join(root, detailsPagePath)), process.env.NETSPLIT_IMAGES_URL));
   writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest()));
 }
 
@@ -68,7 +69,7 @@ function rewordPages(folder: string): void {
     const file = path.join(folder, name);
     writeFileSync(
       file,
-      inEditor(
+      rewordForEditor(
         readFileSync(file, 'utf8'),
         (['race', 'drill'] as const).find((run) => name.startsWith(`${run}-`)),
       ),

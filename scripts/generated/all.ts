@@ -14,18 +14,18 @@ import { root } from '../root';
 import { cliPage } from './cli-page';
 import { designPage } from './design-page';
 import { fileSyntaxSource } from './file-syntax';
-import { formatted } from './formatted';
+import { formatWithBiome } from './formatted';
 import { namesSource } from './known-names';
-import { lists } from './lists';
+import { indexFiles } from './lists';
 import { qualityPage } from './quality-page';
 import { rulesPage } from './rules-page';
 import { schema, withSetting } from './settings';
 import { readSnippets, snippetsFile } from './snippets/index';
-import { wrapped } from './wrap';
+import { wrapMarkdown } from './wrap';
 
 const isChecking = process.argv.includes('--check');
 const snippets = readSnippets(root);
-const proven = provingCommands();
+const provingCommandsByRule = provingCommands();
 
 const pages = new Map<string, string>([
   ...[...rules, ...labRules].map((rule) => [`docs/rules/${rule.id}.md`, pageText(rule)] as const),
@@ -38,24 +38,24 @@ const pages = new Map<string, string>([
 
 /** The expected content of each generated file, by path. */
 const files = new Map<string, string>([
-  ...lists(),
+  ...indexFiles(),
   ...promptFiles().map(([name, text]) => [`client/prompts/${name}`, text] as const),
-  ...[...pages].map(([file, page]) => [file, wrapped(page)] as const),
-  ['cli/src/options/known-names.json', formatted('names.json', namesSource())],
-  ['cli/src/lab/file-syntax.json', formatted('syntax.json', fileSyntaxSource())],
-  ['snippets/elixir.code-snippets', formatted('snippets.json', snippetsFile(snippets))],
+  ...[...pages].map(([file, page]) => [file, wrapMarkdown(page)] as const),
+  ['cli/src/options/known-names.json', formatWithBiome('names.json', namesSource())],
+  ['cli/src/lab/file-syntax.json', formatWithBiome('syntax.json', fileSyntaxSource())],
+  ['snippets/elixir.code-snippets', formatWithBiome('snippets.json', snippetsFile(snippets))],
   ['package.json', withSetting(read('package.json') ?? '')],
-  ['client/netsplit.schema.json', formatted('client/netsplit.schema.json', schema())],
+  ['client/netsplit.schema.json', formatWithBiome('client/netsplit.schema.json', schema())],
 ]);
 
-const stale = [...files].filter(([file, content]) => read(file) !== content).map(([file]) => file);
+const staleFiles = [...files].filter(([file, content]) => read(file) !== content).map(([file]) => file);
 if (isChecking) {
-  if (stale.length > 0) {
-    console.error(`Out of date: ${stale.join(', ')}.\nRun npm run generate and commit what it writes.`);
+  if (staleFiles.length > 0) {
+    console.error(`Out of date: ${staleFiles.join(', ')}.\nRun npm run generate and commit what it writes.`);
     process.exitCode = 1;
   }
 } else {
-  for (const file of stale) {
+  for (const file of staleFiles) {
     writeFileSync(path.join(root, file), files.get(file) ?? '');
     console.log(`wrote ${file}`);
   }
@@ -74,7 +74,7 @@ function pageText(rule: Rule): string {
 }
 
 function proofOf({ id, fixable, hasSuggestions }: Rule): string | undefined {
-  const commands = proven.get(id)?.map((command) => `\`netsplit ${command}\``);
+  const commands = provingCommandsByRule.get(id)?.map((command) => `\`netsplit ${command}\``);
   if (!commands || !(fixable || hasSuggestions)) return undefined;
   return `${proofOpening} a test case fails ${commands.join(' or ')} before the first edit and passes after it. Other forms of the bug may need more.`;
 }

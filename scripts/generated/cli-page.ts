@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { help } from '../../cli/src/commands/index';
 import { formatNames } from '../../cli/src/format/formats';
-import { flagsAndStatus, sharedFlags } from '../../cli/src/options/shared-flags';
+import { flagsAndExitStatusHelp, sharedFlags } from '../../cli/src/options/shared-flags';
 import { limitsSection } from './limits';
 
 const sharedPart = /^Flags of check, doctor, race and drill:\n[\s\S]+?^Exit status: .+/m;
@@ -19,7 +19,7 @@ ${fenced(help)}
 
 ## Shared flags
 
-${fenced(sharedPart.exec(flagsAndStatus({}, shared))?.[0] ?? '')}
+${fenced(sharedPart.exec(flagsAndExitStatusHelp({}, shared))?.[0] ?? '')}
 
 ${readFileSync('scripts/generated/cli-page.md', 'utf8')}
 ${limitsSection()}`;

@@ -3,7 +3,7 @@
  * names them.
  */
 import { bullets, joinLines } from '../../core/text/markdown';
-import { capital } from '../../core/text/words';
+import { capitalize } from '../../core/text/words';
 import { decide } from '../../design/decide/decide';
 import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../../design/shared/tools';
 import { section } from '../../design/show/evaluation';
@@ -20,7 +20,7 @@ const tools = {
 export function conceptsSections(): string {
   const { consistency, algorithms } = reportOf(decide({ kind: 'state' }), { dependencies: [], files: new Map() }).evaluation;
   const levels = consistency.flatMap(({ level, meaning, implementation, cost, useWhen }) =>
-    section(3, capital(level), [
+    section(3, capitalize(level), [
       meaning,
       '',
       ...bullets([`**Use when:** ${useWhen}`, `**Built with:** ${implementation}`, `**Cost:** ${cost}`]),

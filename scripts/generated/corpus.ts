@@ -8,7 +8,7 @@ export type Row = Readonly<Record<string, string | undefined>>;
 export const corpusFolder = path.join(root, 'test/corpus');
 
 /** Reads a TSV file into objects keyed by its header row. */
-export function table(name: string, folder = corpusFolder): readonly Row[] {
+export function readTsv(name: string, folder = corpusFolder): readonly Row[] {
   const [head = '', ...lines] = readFileSync(path.join(folder, name), 'utf8')
     .replace(/^\uFEFF|\r?\n$/g, '')
     .split(/\r?\n/);
@@ -18,4 +18,4 @@ export function table(name: string, folder = corpusFolder): readonly Row[] {
 
 export const verdicts = ['right', 'minor', 'wrong'];
 /** Returns the less favourable of a row's two labels. */
-export const strictest = ({ first = '', second = '' }: Row) => verdicts[Math.max(verdicts.indexOf(first), verdicts.indexOf(second))];
+export const stricterVerdict = ({ first = '', second = '' }: Row) => verdicts[Math.max(verdicts.indexOf(first), verdicts.indexOf(second))];

@@ -9,11 +9,11 @@ import { root } from '../root';
 
 export function fileSyntaxSource(): string {
   const scenarios = Object.entries(drillScenarios).map(([name, meaning]) => `- \`:${name.replaceAll('-', '_')}\`: ${meaning}`);
-  const race = ['# Race files', example('lab', 'Keep it'), withMeanings(section('race-reference', 'Race files'), raceFlags)];
+  const race = ['# Race files', example('lab', 'Keep it'), withFlagHelp(section('race-reference', 'Race files'), raceFlags)];
   const drill = [
     '# Drill files',
     example('drill', 'Fix it and keep it'),
-    withMeanings(section('drill-reference', 'Drill files'), drillFlags),
+    withFlagHelp(section('drill-reference', 'Drill files'), drillFlags),
     'In a deploy, a call can be for one version:',
     example('drill-reference', 'Deploys'),
     '## Scenarios',
@@ -42,7 +42,7 @@ function example(page: string, heading: string): string {
 }
 
 /** Expands table rows that only refer to flags ("As `--nodes`") with those flags' help text. */
-function withMeanings(text: string, flags: Flags): string {
+function withFlagHelp(text: string, flags: Flags): string {
   const helpOf = (keyword: string) => {
     const flag = flags[keyword.replaceAll('_', '-')];
     if (!flag) throw new Error(`The manual explains \`${keyword}\` by a flag that does not exist.`);

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { root } from '../root';
 
 /** Formats `text` with Biome, as if it were the content of `file`. */
-export function formatted(file: string, text: string): string {
+export function formatWithBiome(file: string, text: string): string {
   const biome = path.join(root, 'node_modules/@biomejs/biome/bin/biome');
   const { status, stdout, stderr } = spawnSync(process.execPath, [biome, 'format', `--stdin-file-path=${file}`], {
     cwd: root,

@@ -3,12 +3,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { root } from '../root';
-import { formatted } from './formatted';
+import { formatWithBiome } from './formatted';
 
-const variable = (name: string): string => name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+const camelCase = (name: string): string => name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
 /** Returns the content of each index file, by path. */
-export const lists = (): ReadonlyMap<string, string> =>
+export const indexFiles = (): ReadonlyMap<string, string> =>
   new Map([
     ['core/libraries/index.ts', libraryIndex()],
     ['core/rules/list.ts', ruleList()],
@@ -19,7 +19,7 @@ function ruleList(): string {
   const files = readdirSync(path.join(root, 'core/rules'), { recursive: true, encoding: 'utf8' });
   const lines = files.flatMap((file) => {
     const [, family, id] = /^([\w-]+)[\\/]([\w-]+)\.ts$/.exec(file) ?? [];
-    return id === undefined ? [] : [[`${family}/${id}`, `export { default as ${variable(id)} } from './${family}/${id}';\n`]];
+    return id === undefined ? [] : [[`${family}/${id}`, `export { default as ${camelCase(id)} } from './${family}/${id}';\n`]];
   });
   return `/** Written by \`npm run generate\`. */\n${lines
     .sort()
@@ -37,13 +37,13 @@ function libraryIndex(): string {
     )
     .map((file) => path.basename(file, '.ts'))
     .sort();
-  const imported = (name: string) => (name === 'library-file' ? 'type { LibraryFile }' : `* as ${variable(name)}`);
+  const imported = (name: string) => (name === 'library-file' ? 'type { LibraryFile }' : `* as ${camelCase(name)}`);
   const imports = [...names, 'library-file']
     .sort()
     .map((name) => `import ${imported(name)} from './${name}';\n`)
     .join('');
-  return formatted(
+  return formatWithBiome(
     'index.ts',
-    `/** Written by \`npm run generate\`. */\n${imports}\nexport const libraries: readonly LibraryFile[] = [${names.map(variable)}];\n`,
+    `/** Written by \`npm run generate\`. */\n${imports}\nexport const libraries: readonly LibraryFile[] = [${names.map(camelCase)}];\n`,
   );
 }

@@ -3,16 +3,16 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isErrorOrWarning, keyOf, readScore } from '../quality/tables';
 import { root } from '../root';
-import { corpusFolder, type Row, table, verdicts } from './corpus';
+import { corpusFolder, type Row, readTsv, verdicts } from './corpus';
 
 export function qualityPage(): string {
-  const sampled = table('sampled-findings.tsv');
+  const sampled = readTsv('sampled-findings.tsv');
   const sampledWarnings = sampled.filter(({ severity }) => severity !== 'info');
   const added = latest('new-findings.tsv', 'sample');
   const edits = latest('edits.tsv', 'sample');
   const decided = latest('decisions.tsv', 'round');
   const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
-  const heldBack = table('incidents.tsv').filter(({ half }) => half === 'held back');
+  const heldBack = readTsv('incidents.tsv').filter(({ half }) => half === 'held back');
   const score = readScore(corpusFolder);
   const warnings = new Set(score.filter(isErrorOrWarning).map(keyOf));
   const planted = score.filter(({ rule }) => rule === 'planted');
@@ -30,7 +30,7 @@ export function qualityPage(): string {
     planted: `${planted.filter(({ severity }) => severity !== 'none').length} of ${planted.length}`,
     plantedWarnings: planted.filter(isErrorOrWarning).length,
     heldBack: recall(heldBack),
-    audited: recall(table('audit.tsv')),
+    audited: recall(readTsv('audit.tsv')),
     edits: edits.length,
     editVerdicts: [tally(edits, 'verdict', 'merge'), ...['harmless', 'worse'].map((harm) => tally(edits, 'harm', harm))].join(' | '),
     editRepositories: new Set(edits.map(({ repository }) => repository)).size,
@@ -53,7 +53,7 @@ const recall = (bugs: readonly Row[]): string => `${bugs.filter(({ rule }) => ru
 
 /** The rows of a table's last sample. `column` numbers the samples. */
 function latest(name: string, column: string): readonly Row[] {
-  const rows = table(name);
+  const rows = readTsv(name);
   return rows.filter((row) => row[column] === rows.at(-1)?.[column]);
 }
 

@@ -1,6 +1,6 @@
 /** The manual's section on the code that `decide` generates. The wizard itself says how far each recipe was tested. */
 import { recipes } from '../../design/code/recipes';
-import { tested, versions } from '../../design/code/tested';
+import { recipeCoverage, versions } from '../../design/code/tested';
 import type { OptionId } from '../../design/decide/ids';
 import { options } from '../../design/decide/options/index';
 
@@ -39,7 +39,7 @@ boots only if \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\` is an absol
 
 function itemOf(option: OptionId): readonly string[] {
   const names = Object.entries(recipes[option]).flatMap(([name, recipe]) => (typeof recipe === 'string' ? [] : name));
-  const unstated = names.find((name) => tested[option]?.[name] === undefined);
+  const unstated = names.find((name) => recipeCoverage[option]?.[name] === undefined);
   if (unstated) throw new Error(`Say in design/code/tested.ts how far the recipe ${unstated} of ${option} was tested.`);
   return names.length > 0 ? [`- \`${option}\`: ${options[option].name}`] : [];
 }

@@ -1,11 +1,11 @@
 // Generates docs/rules/README.md, the index of rules.
-import { editsOf } from '../../core/lint/explain';
+import { editKindsOf } from '../../core/lint/explain';
 import { labRules } from '../../core/lint/lab-rules';
 import { retiredRules } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
 import { bullets, joinLines } from '../../core/text/markdown';
-import { capital } from '../../core/text/words';
+import { capitalize } from '../../core/text/words';
 
 export function rulesPage(): string {
   const categories = [...new Set(rules.map(({ category }) => category))].sort();
@@ -16,7 +16,9 @@ export function rulesPage(): string {
     'A rule marked *cluster* is lowered to `info` where nothing shows a cluster, and one marked *strict* runs only in the strict profile.',
     '[Quality](quality.md) says how often the rules are right.',
     '',
-    ...categories.flatMap((name) => list(capital(name.replace('-', ' ')), rules.filter(({ category }) => category === name).map(itemOf))),
+    ...categories.flatMap((name) =>
+      list(capitalize(name.replace('-', ' ')), rules.filter(({ category }) => category === name).map(itemOf)),
+    ),
     ...['race', 'drill'].flatMap((command) =>
       list(`Reported by a ${command}`, labRules.filter(({ id }) => id.startsWith(command)).map(link)),
     ),
@@ -33,7 +35,7 @@ function itemOf(rule: Rule): string {
     rule.severity,
     ...(rule.onlyInCluster && rule.severity !== 'info' ? ['cluster'] : []),
     ...(rule.strict ? ['strict'] : []),
-    ...editsOf(rule).map((tier) => (tier === 'suggestion' ? tier : `${tier} fix`)),
+    ...editKindsOf(rule).map((tier) => (tier === 'suggestion' ? tier : `${tier} fix`)),
   ];
   return `${link(rule)}: ${rule.summary} *(${marks.join(', ')})*`;
 }

@@ -4,12 +4,12 @@ import { baselinePath, levels, profiles } from '../../core/lint/configuration';
 import { labRules } from '../../core/lint/lab-rules';
 import { retiredRules, retirementOf } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
-import { formatted } from './formatted';
+import { formatWithBiome } from './formatted';
 
 /** package.json with every rule listed in the setting `netsplit.rules`, which is in the first group of settings. */
 export function withSetting(text: string): string {
   const place = ['contributes', 'configuration', 0, 'properties', 'netsplit.rules', 'properties'];
-  return formatted(
+  return formatWithBiome(
     'package.json',
     applyEdits(text, modify(text, place, levelProperties(), { formattingOptions: { insertSpaces: true, tabSize: 2 } })),
   );

@@ -13,7 +13,7 @@ export interface Comparison {
 }
 
 const isReported = ({ severity }: Entry): boolean => severity !== 'none';
-const isPlant = ({ rule }: Entry): boolean => rule === 'planted';
+const isPlantedBug = ({ rule }: Entry): boolean => rule === 'planted';
 
 /** 0: not reported; 1: `info` or `hint`; 2: an error or a warning. */
 const weightOf = (entry: Entry): number => Number(isReported(entry)) + Number(isErrorOrWarning(entry));
@@ -29,7 +29,7 @@ export function compare(entries: readonly Entry[], score: readonly Entry[], labe
     const line = (title: string, was = old?.severity ?? 'none'): string =>
       [`${title}: ${keyOf(entry)} (${was} -> ${entry.severity})`, label?.table, entry.detail].filter(Boolean).join('\t');
     const change = old ? weightOf(entry) - weightOf(old) : 0;
-    if (isPlant(entry)) {
+    if (isPlantedBug(entry)) {
       if (change < 0) regressions.push(line('planted bug lost'));
       if (!isReported(entry)) disagreements.push(line('planted, not found'));
     } else if (label?.verdict === 'right') {
@@ -53,13 +53,13 @@ function summaryOf(entries: readonly Entry[], labelled: ReadonlyMap<string, Labe
     const shares = verdicts.map((verdict) => `${verdict} ${share(all.filter((one) => labelled.get(keyOf(one))?.verdict === verdict))}`);
     return name ? `  ${name}: ${shares.join(', ')}` : [];
   });
-  const warnings = entries.filter((entry) => !isPlant(entry) && isErrorOrWarning(entry));
+  const warnings = entries.filter((entry) => !isPlantedBug(entry) && isErrorOrWarning(entry));
   const unlabelled = warnings.filter((entry) => !labelled.has(keyOf(entry)));
   const withEdit = warnings.filter(({ edit }) => edit === 'yes');
   return [
     'Reported (as errors or warnings):',
     ...byTable.sort(),
-    `  planted.tsv: ${share(entries.filter(isPlant))}`,
+    `  planted.tsv: ${share(entries.filter(isPlantedBug))}`,
     `Errors and warnings: ${warnings.length}, ${unlabelled.length} without a label, ${withEdit.length} with an edit.`,
   ];
 }

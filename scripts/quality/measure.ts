@@ -4,14 +4,14 @@ import { createDisk } from '../../cli/src/files/disk-snapshot';
 import { lintPaths } from '../../cli/src/lint/lint-paths';
 import { openWorkspace } from '../../cli/src/lint/open-workspace';
 import { describeNote, findingsOf, foldedByCause, regionOf, severities, suggestionsOf } from '../../cli/src/output/report';
-import { placesOf } from '../../core/lint/causes';
+import { mergedFindingsOf } from '../../core/lint/causes';
 import type { Range } from '../../core/text/positions';
-import { slashed } from '../../host/disk';
+import { withForwardSlashes } from '../../host/disk';
 import type { Row } from '../generated/corpus';
-import { planted } from './plant';
+import { plantBug } from './plant';
 import { type Entry, isErrorOrWarning, keyOf, type Label, type Repository } from './tables';
 
-interface Found extends Entry {
+interface MeasuredFinding extends Entry {
   /**
    * All keys by which a label may refer to this finding: its merged locations and duplicates, the other end of a wrapper, and its former
    * rule id.
@@ -31,7 +31,7 @@ export async function measure(checkout: string, { name, labels, plants }: Reposi
   for (const plant of plants) {
     const before = plant.project ? await findingsIn(checkout, name, plant.project) : found;
     const after = await findingsIn(checkout, name, plant.project, plant);
-    const isNew = ({ severity, keys }: Found): boolean =>
+    const isNew = ({ severity, keys }: MeasuredFinding): boolean =>
       keys.some((key) => !before.some((old) => old.severity === severity && old.keys.includes(key)));
     const hit = after.find((each) => plant.rules?.split(' ').includes(each.rule) && isNew(each));
     entries.push({ repository: name, place: plant.id ?? '', rule: 'planted', severity: hit?.severity ?? 'none', edit: 'no' });
@@ -39,7 +39,7 @@ export async function measure(checkout: string, { name, labels, plants }: Reposi
   return entries.filter((entry, at) => entries.findIndex((other) => keyOf(other) === keyOf(entry)) === at);
 }
 
-function entryOf(label: Label, found: readonly Found[]): Entry {
+function entryOf(label: Label, found: readonly MeasuredFinding[]): Entry {
   const { repository, place, rule } = label;
   const same = found.find(({ keys }) => keys.includes(keyOf(label)));
   if (same) return { ...same, place, rule };
@@ -50,15 +50,15 @@ function entryOf(label: Label, found: readonly Found[]): Entry {
 }
 
 /** The findings of a project in the checkout, the most severe first. */
-async function findingsIn(checkout: string, repository: string, project = '', plant?: Row): Promise<readonly Found[]> {
+async function findingsIn(checkout: string, repository: string, project = '', plant?: Row): Promise<readonly MeasuredFinding[]> {
   const cwd = path.join(checkout, project);
   // Disable `release`: a released file would be reread from disk, without its planted bug.
   const disk = { ...createDisk(), release: () => {} };
   if (plant) {
-    const file = slashed(path.join(checkout, plant.path ?? ''));
+    const file = withForwardSlashes(path.join(checkout, plant.path ?? ''));
     const source = disk.read(file);
     if (source.kind !== 'text') throw new Error(`${plant.id}: ${plant.path} cannot be read. Check out the listed commit.`);
-    disk.put(file, { ...source, text: planted(source.text, plant) });
+    disk.put(file, { ...source, text: plantBug(source.text, plant) });
   }
   const workspace = await openWorkspace(cwd, [cwd], { disk });
   const { before, notes } = await lintPaths([cwd], { suggesting: !plant }, { cwd, note: () => {} }, workspace);
@@ -68,7 +68,7 @@ async function findingsIn(checkout: string, repository: string, project = '', pl
     .sort((a, b) => severities.indexOf(a.finding.severity) - severities.indexOf(b.finding.severity))
     .map(({ path: file, finding }) => {
       const placeOf = (range: Range): string => `${file}:${regionOf(before, file, range).start.line}`;
-      const places = placesOf(finding);
+      const places = mergedFindingsOf(finding);
       const refusal = places.flatMap(({ refusals = [] }) => refusals).find(({ isFirst }) => isFirst);
       const offered = places.some((one) => one.fix || suggestionsOf(one).length > 0) ? 'yes' : 'no';
       return {

@@ -7,7 +7,7 @@ import type { Row } from '../generated/corpus';
  * Returns the text with the bug planted. Keeps the line count, so that other findings do not move. Throws if the text's hash is not the
  * expected one.
  */
-export function planted(text: string, { id, path, sha256, edits = '' }: Row): string {
+export function plantBug(text: string, { id, path, sha256, edits = '' }: Row): string {
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
   if (hash !== sha256) throw new Error(`${id}: ${path} has the hash ${hash}, not ${sha256}. Check out the listed commit.`);
   const starts = lineStarts(text);

@@ -1,7 +1,7 @@
 // Reads the repositories, labels and planted bugs of a corpus, and reads and writes its score.
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { type Row, strictest, table } from '../generated/corpus';
+import { type Row, readTsv, stricterVerdict } from '../generated/corpus';
 
 const labelTables = ['verdicts.tsv', 'information.tsv', 'new-findings.tsv', 'classic-bugs.tsv', 'sampled-findings.tsv'];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
@@ -35,10 +35,10 @@ export const keyOf = ({ repository, place, rule }: Omit<Entry, 'severity' | 'edi
 
 export const isErrorOrWarning = ({ severity }: Pick<Entry, 'severity'>): boolean => severity === 'error' || severity === 'warning';
 
-const rowsOf = (folder: string, name: string): readonly Row[] => (existsSync(path.join(folder, name)) ? table(name, folder) : []);
+const rowsOf = (folder: string, name: string): readonly Row[] => (existsSync(path.join(folder, name)) ? readTsv(name, folder) : []);
 
 function labelOf(row: Row, name: string): Label {
-  const { repository = '', rule = '', severity = '', verdict = strictest(row) ?? '' } = row;
+  const { repository = '', rule = '', severity = '', verdict = stricterVerdict(row) ?? '' } = row;
   return { repository, place: `${row.path}:${row.line}`, rule, severity, verdict, table: name };
 }
 

@@ -3,17 +3,17 @@ import { availableParallelism, cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Suite } from './suites';
 
-interface OfSuite {
+interface SuiteMember {
   readonly suite: Suite;
 }
 
-const isShort = ({ suite }: OfSuite): boolean => suite.minutes === undefined;
+const isShort = ({ suite }: SuiteMember): boolean => suite.minutes === undefined;
 
 /**
  * Interleaves the suites, so that I/O-bound files overlap with CPU-bound ones. Long files start earlier, so that none runs alone at the
  * end.
  */
-function inOrder<File extends OfSuite>(files: readonly File[]): File[] {
+function interleaveSuites<File extends SuiteMember>(files: readonly File[]): File[] {
   const startOf = (file: File): number => {
     const own = files.filter(({ suite }) => suite === file.suite);
     return (own.indexOf(file) / own.length) * (isShort(file) ? 1 : 0.85);
@@ -32,8 +32,8 @@ export function measureIdling(): () => number {
  * Runs one more file at a time than there are cores, because tests often wait for nodes and browsers. An extra lane takes short files while
  * at least half a core is idle.
  */
-export async function runInLanes<File extends OfSuite>(files: readonly File[], run: (file: File) => Promise<void>): Promise<void> {
-  const waiting = inOrder(files);
+export async function runInLanes<File extends SuiteMember>(files: readonly File[], run: (file: File) => Promise<void>): Promise<void> {
+  const waiting = interleaveSuites(files);
   const cores = availableParallelism();
   const lane = async (): Promise<void> => {
     for (let next = waiting.shift(); next; next = waiting.shift()) await run(next);

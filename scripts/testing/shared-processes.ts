@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { bundle } from '../bundling/bundle';
-import { modules } from '../bundling/options';
+import { esmOptions } from '../bundling/options';
 
 /** V8 flags for a process that runs for minutes: optimised WebAssembly, some inlining, and less frequent garbage collection. */
 export const flagsForLongRuns = [
@@ -26,7 +26,7 @@ export interface SharedProcesses {
 /** `files` are bundled tests, which start in this order. `timeout` is for each of them, in milliseconds. */
 export async function shareProcesses(files: readonly string[], count: number, timeout: number): Promise<SharedProcesses> {
   const names = Array.from({ length: count }, (_, index) => `process-${index + 1}`);
-  await bundle({ ...modules, entryPoints: names.map((out) => ({ in: 'test/support/shared-process.ts', out })), outdir: 'out/test' });
+  await bundle({ ...esmOptions, entryPoints: names.map((out) => ({ in: 'test/support/shared-process.ts', out })), outdir: 'out/test' });
   const queue = mkdtempSync(path.join(tmpdir(), 'netsplit-tests-'));
   writeFileSync(path.join(queue, 'files.json'), JSON.stringify({ files, timeout }));
   return {

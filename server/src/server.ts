@@ -24,7 +24,7 @@ import { createExtractor, type Extract } from '../../core/elixir/extract';
 import { isElixir as isElixirFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules/index';
 import { isNotebook } from '../../core/text/livebook';
-import { innermost } from '../../core/workspace/around';
+import { innermostFolderOf } from '../../core/workspace/ancestor-lookup';
 import { configurationName } from '../../core/workspace/configurations';
 import { type FileSystem, textOf } from '../../core/workspace/files';
 import { pathWithin, placeIn } from '../../core/workspace/places';
@@ -47,9 +47,9 @@ import {
 import { createWorkspace } from '../../core/workspace/workspace';
 import { createConfigurationErrors } from './diagnostics/configuration-errors';
 import { createDiagnostics } from './diagnostics/open-documents';
-import { createPullOffer, pullOptions } from './diagnostics/pull-offer';
+import { createPullRegistration, pullOptions } from './diagnostics/pull-registration';
 import { createLinting } from './document/linting';
-import { createAnswers, isElixir } from './document/requests';
+import { createDocumentHandlers, isElixir } from './document/requests';
 import { semanticTokensOf } from './document/semantic-tokens';
 import * as convert from './document/to-protocol';
 import { createFiles } from './files/open-files';
@@ -59,8 +59,8 @@ import { clusterFactsAt } from './project/cluster-facts';
 import { reviewAt } from './project/review';
 import { createEvidence } from './project/rule-evidence';
 import { supportOf } from './protocol/client-capabilities';
-import { detailOf, guard } from './protocol/logged-failures';
-import { askedSettings, givenSettings, parseSettings } from './protocol/settings';
+import { detailOf, logRejection } from './protocol/logged-failures';
+import { parseSettings, pulledSettings, pushedSettings } from './protocol/settings';
 import { afterShutdown } from './protocol/shutdown';
 import { placeOf, uriOf } from './protocol/uris';
 
@@ -68,7 +68,7 @@ import { placeOf, uriOf } from './protocol/uris';
 declare const NETSPLIT_VERSION: string;
 
 /** The resources that the host, Node or a browser, provides to the server. */
-export interface Place {
+export interface ServerHost {
   /** Absent in a browser. */
   readonly disk?: FileSystem;
   /** URI of the folder with the rules' pages, unless the client names another one. */
@@ -76,7 +76,7 @@ export interface Place {
 }
 
 /** Globs of the files that can affect findings even when they are not open. */
-const watched = [
+const watchedGlobs = [
   `**/${configurationName}`,
   '**/*.{ex,exs,livemd}',
   '**/mix.lock',
@@ -92,7 +92,7 @@ const watched = [
 ];
 
 /** Serves one client over `connection` until it sends `exit`. */
-export function startServer(connection: Connection, place: Place): void {
+export function startServer(connection: Connection, place: ServerHost): void {
   const extractor = createExtractor();
   let session: Session | undefined;
   // The fallback for requests without a handler.
@@ -106,7 +106,7 @@ export function startServer(connection: Connection, place: Place): void {
     session = startSession(connection, place, params, await extractor);
     return session.result;
   });
-  connection.onInitialized(() => guard(connection, 'The start', session?.initialized()));
+  connection.onInitialized(() => logRejection(connection, 'The start', session?.initialized()));
   connection.listen();
 }
 
@@ -116,7 +116,7 @@ interface Session {
   initialized(): Promise<void>;
 }
 
-function startSession(connection: Connection, place: Place, params: InitializeParams, extract: Extract): Session {
+function startSession(connection: Connection, place: ServerHost, params: InitializeParams, extract: Extract): Session {
   const support = supportOf(params);
   const log = (message: string): void => connection.console.warn(message);
   let folders = foldersOf(params);
@@ -129,7 +129,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
     ...(place.disk && { disk: place.disk }),
   });
   const errors = createConfigurationErrors(connection, files);
-  const settings = support.configuration ? askedSettings(connection) : givenSettings(support.options.settings);
+  const settings = support.configuration ? pulledSettings(connection) : pushedSettings(support.options.settings);
   const settingsOf = (uri: string) => settings.of(uri);
   const workspace = createWorkspace({
     files,
@@ -146,19 +146,28 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   const lintingOptions = { rules, workspace, settingsOf, folders: () => folders, log };
   const linting = createLinting({ ...lintingOptions, onLate: () => diagnostics.refresh() });
   const evidenceOf = createEvidence({ linting: lintingOptions, filesBelow: workspaceFiles.findBelow });
-  const answers = createAnswers({ rules, documents, files, linting, workspace, support, pages: support.options.pages ?? place.pages, log });
+  const answers = createDocumentHandlers({
+    rules,
+    documents,
+    files,
+    linting,
+    workspace,
+    support,
+    pages: support.options.pages ?? place.pages,
+    log,
+  });
   const { diagnose } = answers;
   const diagnostics = createDiagnostics({ connection, support, documents, files, diagnose, settingsOf, workspaceFiles });
-  const offer = createPullOffer(connection, async () => (await workspaceFiles.scope()) !== 'off');
-  const offerPull = async () => (support.dynamicPull ? offer() : undefined);
+  const updatePullRegistration = createPullRegistration(connection, async () => (await workspaceFiles.scope()) !== 'off');
+  const registerPull = async () => (support.dynamicPull ? updatePullRegistration() : undefined);
 
   /** Invalidates the caches for a file that changed on disk or in the editor. Returns whether other diagnostics may need a refresh. */
   function fileChanged(uri: string): boolean {
     const file = placeOf(URI.parse(uri));
-    const folder = innermost(folders, file);
+    const folder = innermostFolderOf(folders, file);
     if (folder !== undefined && isFetchedOrBuilt(pathWithin(folder, file) ?? '')) return false;
     const affected = configurations.affectedBy(file);
-    for (const each of affected) guard(connection, `Reading ${each}`, configurations.reload(each));
+    for (const each of affected) logRejection(connection, `Reading ${each}`, configurations.reload(each));
     // An Elixir file outside all loaded projects can still be part of the workspace diagnostics.
     return affected.length > 0 || projects.changed(file) || isElixirFile(file) || isNotebook(file);
   }
@@ -185,7 +194,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
     diagnostics.refresh();
   });
   documents.onDidClose(({ document }) => {
-    if (fileChanged(document.uri)) guard(connection, `Closing ${document.uri}`, refreshIfDiscarded(document));
+    if (fileChanged(document.uri)) logRejection(connection, `Closing ${document.uri}`, refreshIfDiscarded(document));
     diagnostics.closed(document);
   });
   documents.listen(connection);
@@ -197,18 +206,20 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   connection.onDidChangeConfiguration(({ settings: pushed }) => {
     settings.changed(pushed);
     diagnostics.refresh();
-    guard(connection, 'Offering diagnostics', offerPull());
+    logRejection(connection, 'Offering diagnostics', registerPull());
   });
-  connection.onCodeAction((request, token) => answer(connection, 'textDocument/codeAction', token, [], answers.codeActions(request)));
+  connection.onCodeAction((request, token) =>
+    respondWithFallback(connection, 'textDocument/codeAction', token, [], answers.codeActions(request)),
+  );
   connection.onExecuteCommand(async ({ command, arguments: [message] = [] }) => {
     if (command !== caveatCommand || typeof message !== 'string')
       return new ResponseError(ErrorCodes.InvalidParams, `Netsplit's only command is ${caveatCommand}, with a text.`);
     await connection.sendNotification(ShowMessageNotification.type, { type: MessageType.Info, message });
     return null;
   });
-  connection.onHover((request, token) => answer(connection, 'textDocument/hover', token, null, answers.hover(request)));
+  connection.onHover((request, token) => respondWithFallback(connection, 'textDocument/hover', token, null, answers.hover(request)));
   connection.languages.semanticTokens.on(({ textDocument }, token) =>
-    answer<SemanticTokens, void>(
+    respondWithFallback<SemanticTokens, void>(
       connection,
       'textDocument/semanticTokens/full',
       token,
@@ -217,10 +228,10 @@ function startSession(connection: Connection, place: Place, params: InitializePa
     ),
   );
   connection.languages.diagnostics.on((request, token) =>
-    answer(connection, 'textDocument/diagnostic', token, { kind: 'full', items: [] }, diagnostics.pull(request)),
+    respondWithFallback(connection, 'textDocument/diagnostic', token, { kind: 'full', items: [] }, diagnostics.pull(request)),
   );
   connection.languages.diagnostics.onWorkspace((request, token, _workDone, progress) =>
-    answer(connection, 'workspace/diagnostic', token, { items: [] }, diagnostics.workspace.pull(request, token, progress)),
+    respondWithFallback(connection, 'workspace/diagnostic', token, { items: [] }, diagnostics.workspace.pull(request, token, progress)),
   );
   connection.onRequest(fileStatus, ({ uri }: FileParams) => answers.status(uri));
   connection.onRequest(racesInFile, ({ text }: { readonly text: string }) => racesIn(extract('test/netsplit/a.race.exs', text)));
@@ -231,7 +242,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   connection.onRequest<WorkspaceSummary, void>(lintWorkspace, async (_params: object, token: CancellationToken) => {
     if (!support.dynamicPull) return new ResponseError(LSPErrorCodes.RequestFailed, 'The client does not support workspace diagnostics.');
     workspaceFiles.askForAll();
-    const [summary] = await Promise.all([diagnostics.workspace.next(token), offerPull()]);
+    const [summary] = await Promise.all([diagnostics.workspace.next(token), registerPull()]);
     return summary;
   });
   // Let errors reach the client here: an empty result would look as if nothing was found.
@@ -251,12 +262,12 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   function changeFolders(added: readonly string[], removed: readonly string[]): void {
     folders = [...folders.filter((folder) => !removed.includes(folder)), ...added];
     for (const folder of removed) {
-      if (innermost(folders, folder) !== undefined) continue;
+      if (innermostFolderOf(folders, folder) !== undefined) continue;
       projects.drop(folder);
       errors.clearBelow(folder);
     }
     configurations.forget();
-    guard(connection, 'Reading configurations', readConfigurations(added));
+    logRejection(connection, 'Reading configurations', readConfigurations(added));
     diagnostics.refresh();
   }
 
@@ -283,9 +294,9 @@ function startSession(connection: Connection, place: Place, params: InitializePa
       }
       if (support.dynamicConfiguration) await client.register(DidChangeConfigurationNotification.type, { section: 'netsplit' });
       if (support.watchedFiles) {
-        await client.register(DidChangeWatchedFilesNotification.type, { watchers: watched.map((globPattern) => ({ globPattern })) });
+        await client.register(DidChangeWatchedFilesNotification.type, { watchers: watchedGlobs.map((globPattern) => ({ globPattern })) });
       }
-      await offerPull();
+      await registerPull();
       await readConfigurations(folders);
     },
   };
@@ -301,7 +312,7 @@ function foldersOf({ workspaceFolders, rootUri }: InitializeParams): readonly st
  * Awaits a handler's result, or returns an error if the request was cancelled. On failure, logs it and returns `otherwise`: an error
  * response would pop up on every keystroke.
  */
-async function answer<Result, Data>(
+async function respondWithFallback<Result, Data>(
   connection: Connection,
   method: string,
   token: { readonly isCancellationRequested: boolean },

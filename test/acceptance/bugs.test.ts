@@ -5,14 +5,14 @@ import path from 'node:path';
 import test, { after } from 'node:test';
 import { rangeOf, startEditor, uriOf } from '../lsp/editor';
 import { inMemory } from '../lsp/in-memory';
-import { assertMentions, harbour, line, run, section, shared, simulate } from './product';
+import { assertMentions, harbour, lazy, line, run, section, simulate } from './product';
 
 const cleanups: (() => unknown)[] = [];
 after(async () => {
   for (const cleanup of cleanups) await cleanup();
 });
 
-const server = shared(async () => {
+const server = lazy(async () => {
   const lifetime = { after: (cleanup: unknown) => void cleanups.push(cleanup as () => unknown) };
   const editor = await startEditor(lifetime, inMemory, { folders: [uriOf(harbour)] });
   // Returns once the whole project has been read.
@@ -51,8 +51,8 @@ async function hover(name: string, part: string): Promise<unknown> {
   return result?.contents;
 }
 
-const check = shared(() => run(['check', '--format', 'concise', '--fail-on', 'never'], harbour));
-const review = shared(() => run(['review'], harbour));
+const check = lazy(() => run(['check', '--format', 'concise', '--fail-on', 'never'], harbour));
+const review = lazy(() => run(['review'], harbour));
 
 test('split brain: the quick fix adds a majority check before a node promotes itself', async () => {
   assertMentions(await quickFix('pilot.ex', 'election-without-quorum'), /quorum\?/, /div\(cluster_size\(\), 2\) \+ 1/, /promote_self\(\)/);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import test from 'node:test';
 import { read } from '../cli/netsplit';
-import { assertMentions, decide, run, shared, simulate, workspace } from './product';
+import { assertMentions, decide, lazy, run, simulate, workspace } from './product';
 
 interface Option {
   readonly option: string;
@@ -23,11 +23,11 @@ function algorithm(
 
 const ticketAnswers = { kind: 'inventory', name: 'ferry tickets', runs: 'none', nodes: 5, disks: true };
 const basketAnswers = { kind: 'cart', name: 'baskets', runs: 'none', nodes: 4, offline: true };
-const tickets = shared(() => decide(ticketAnswers));
-const baskets = shared(() => decide(basketAnswers));
-const state = shared(() => decide({ kind: 'state', runs: 'none', twice: 'damage' }));
-const largeCluster = shared(() => decide({ kind: 'cluster', nodes: 200, network: 'private', alone: false }));
-const smallCluster = shared(() => decide({ kind: 'cluster', nodes: 14, network: 'private', alone: false }));
+const tickets = lazy(() => decide(ticketAnswers));
+const baskets = lazy(() => decide(basketAnswers));
+const state = lazy(() => decide({ kind: 'state', runs: 'none', twice: 'damage' }));
+const largeCluster = lazy(() => decide({ kind: 'cluster', nodes: 200, network: 'private', alone: false }));
+const smallCluster = lazy(() => decide({ kind: 'cluster', nodes: 14, network: 'private', alone: false }));
 
 test('the assessment asks for the use case, consistency, size, regions, partition behaviour and what already runs', async () => {
   const help = await run(['decide', '--help']);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { read } from '../cli/netsplit';
-import { assertMentions, harbour, line, run, section, shared, workspace } from './product';
+import { assertMentions, harbour, lazy, line, run, section, workspace } from './product';
 
 const notes = '# Team notes\n\nDeploys happen on Tuesdays.\n';
 const knowledgeBase = '.claude/project-learnings.md';
@@ -16,8 +16,8 @@ async function save(answers: object): Promise<string> {
 }
 
 const berthAnswers = { kind: 'inventory', name: 'berths', runs: 'none', nodes: 5, disks: true };
-const berths = shared(() => save(berthAnswers));
-const orders = shared(() => save({ kind: 'cart', name: 'supply orders', runs: 'none', nodes: 4, offline: true }));
+const berths = lazy(() => save(berthAnswers));
+const orders = lazy(() => save({ kind: 'cart', name: 'supply orders', runs: 'none', nodes: 4, offline: true }));
 
 test('a decision is added to project-learnings.md, and the team’s own notes stay', async () => {
   const text = await berths();

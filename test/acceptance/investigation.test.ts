@@ -3,43 +3,46 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
 import { read } from '../cli/netsplit';
-import { assertMentions, harbour, line, run, section, shared, workspace } from './product';
+import { assertMentions, harbour, lazy, line, run, section, workspace } from './product';
 
-const investigate = (symptom: string) => shared(() => run(['learn', '--investigation', symptom], harbour));
+const investigate = (symptom: string) => lazy(() => run(['learn', '--investigation', symptom], harbour));
 const disagreement = investigate('nodes-disagree');
 const hang = investigate('calls-hang');
 
 /** The knowledge base after an investigation of two leaders and a gotcha were saved to it. */
-const saved = shared(async () => {
+const savedKnowledgeBase = lazy(async () => {
   const cwd = workspace();
   await run(['learn', harbour, '--investigation', 'duplicate-leaders', '--write'], cwd);
   await run(['learn', path.join(harbour, 'lib'), '--gotcha', 'quorum-half-is-not-majority', '--write'], cwd);
   return read(cwd, 'project-learnings.md');
 });
-const leaders = async (title: RegExp) => section(section(await saved(), /investigation/i), title);
-const step = async (title: RegExp) => line(await leaders(/steps/i), new RegExp(`^\\d\\. \\*\\*[^*]*${title.source}`, 'i'));
+const investigationSection = async (title: RegExp) => section(section(await savedKnowledgeBase(), /investigation/i), title);
+const step = async (title: RegExp) => line(await investigationSection(/steps/i), new RegExp(`^\\d\\. \\*\\*[^*]*${title.source}`, 'i'));
 
 test('a saved investigation describes the symptom, and asks for frequency, conditions and nodes', async () => {
-  assertMentions(await leaders(/symptom/i), /leader/, /how often|frequency/i, /conditions/i, /nodes:/i);
+  assertMentions(await investigationSection(/symptom/i), /leader/, /how often|frequency/i, /conditions/i, /nodes:/i);
 });
 
 test('an investigation lists hypotheses, each with a command to confirm it', async () => {
-  const hypotheses = (await leaders(/hypothes/i)).split(/^#+ /m).slice(1);
+  const hypotheses = (await investigationSection(/hypothes/i)).split(/^#+ /m).slice(1);
   assert.ok(hypotheses.length >= 3);
   for (const hypothesis of hypotheses) assert.match(hypothesis, /```elixir/);
 });
 
 test('two leaders are traced to the election without a quorum in the project’s code', async () => {
-  assertMentions(line(await leaders(/evidence/i), /pilot\.ex/), /line 3|:3\b/, /quorum/);
-  assertMentions(await leaders(/root cause/i), /election/i);
+  assertMentions(line(await investigationSection(/evidence/i), /pilot\.ex/), /line 3|:3\b/, /quorum/);
+  assertMentions(await investigationSection(/root cause/i), /election/i);
 });
 
 test("an investigation shows the project's code before and after the fix", async () => {
-  assertMentions(await leaders(/^fix/i), /before[\s\S]*div\(member_count, 2\)\n[\s\S]*after[\s\S]*div\(member_count, 2\) \+ 1/i);
+  assertMentions(
+    await investigationSection(/^fix/i),
+    /before[\s\S]*div\(member_count, 2\)\n[\s\S]*after[\s\S]*div\(member_count, 2\) \+ 1/i,
+  );
 });
 
 test('an investigation explains how to verify the fix in a 3/2 split and prevent a regression', async () => {
-  assertMentions(await leaders(/verif/i), /(?:three|3).*leader.*(?:two|2)/, /regression.*(?:test|alert)/i);
+  assertMentions(await investigationSection(/verif/i), /(?:three|3).*leader.*(?:two|2)/, /regression.*(?:test|alert)/i);
 });
 
 test('step: reproduce the failure', async () => assertMentions(await step(/reproduce/), /staging/, /network|deploy/));
@@ -92,6 +95,6 @@ test('the expires-at-wrong-time investigation advises monotonic time and NTP mon
 });
 
 test('a fixed bug is recorded as a gotcha: the problem, wrong and correct code, and why it matters', async () => {
-  const gotcha = section(await saved(), /gotchas/i);
+  const gotcha = section(await savedKnowledgeBase(), /gotchas/i);
   assertMentions(gotcha, /problem.*majority/i, /div\(member_count, 2\)\n[\s\S]*div\(member_count, 2\) \+ 1/, /why[\s\S]*two leaders/i);
 });

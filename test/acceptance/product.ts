@@ -20,7 +20,7 @@ export function workspace(files: Readonly<Record<string, string>> = {}): string 
 }
 
 /** Computes a value on first use, so that tests share one run. */
-export function shared<Value>(compute: () => Value): () => Value {
+export function lazy<Value>(compute: () => Value): () => Value {
   let result: { value: Value } | undefined;
   return () => {
     result ??= { value: compute() };

@@ -4,24 +4,24 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { type Plan, writePlan } from '../../cli/src/action/plan';
-import { readPast } from '../../cli/src/git/files-at-commit';
+import { readMergeBaseSnapshot } from '../../cli/src/git/files-at-commit';
 import { git } from '../cli/netsplit';
 import { type Files, temporaryDirectory, writeProject } from '../support/lab';
-import { defaults, type Texts } from './definition';
-import { askGit } from './origin';
+import { defaults, type StringMap } from './definition';
+import { gitOutput } from './origin';
 
 function commit(root: string, files: Files): string {
   git(writeProject(files, root), 'add', '--all');
   git(root, 'commit', '--message=Change');
-  return askGit(root, 'rev-parse', 'HEAD');
+  return gitOutput(root, 'rev-parse', 'HEAD');
 }
 
 const [origin, inner] = [temporaryDirectory(), temporaryDirectory()];
 for (const root of [origin, inner]) git(root, 'init', '--initial-branch=main');
 git(origin, 'config', 'uploadpack.allowFilter', 'true');
-const local = ['-c', 'protocol.file.allow=always'];
+const allowFileProtocol = ['-c', 'protocol.file.allow=always'];
 commit(inner, { 'a.ex': ':former' });
-git(origin, ...local, 'submodule', 'add', `file://${inner}`, 'inner');
+git(origin, ...allowFileProtocol, 'submodule', 'add', `file://${inner}`, 'inner');
 const first = commit(origin, { 'lib/a.ex': ':first', 'other/b.ex': ':other' });
 const base = commit(origin, { 'lib/a.ex': ':base' });
 git(origin, 'checkout', '-b', 'feature');
@@ -31,11 +31,11 @@ const head = commit(origin, { 'lib/a.ex': ':head' });
 
 function clone(...flags: readonly string[]): string {
   const workspace = temporaryDirectory();
-  git(workspace, ...local, 'clone', ...flags, `file://${origin}`, '.');
+  git(workspace, ...allowFileProtocol, 'clone', ...flags, `file://${origin}`, '.');
   return workspace;
 }
 
-function withEnv<T>(env: Texts, work: () => T): T {
+function withEnv<T>(env: StringMap, work: () => T): T {
   const before = { ...process.env };
   Object.assign(process.env, env);
   try {
@@ -46,7 +46,7 @@ function withEnv<T>(env: Texts, work: () => T): T {
   }
 }
 
-function plan(workspace: string, inputs: Texts = {}, env: Texts = {}) {
+function plan(workspace: string, inputs: StringMap = {}, env: StringMap = {}) {
   const temporary = writeProject({ event: JSON.stringify({ pull_request: { base: { sha: base }, head: { sha: head } } }) });
   const given = Object.entries({ ...defaults, token: '', ...inputs });
   const variables = {
@@ -68,8 +68,8 @@ function plan(workspace: string, inputs: Texts = {}, env: Texts = {}) {
 }
 
 /** Returns the base commit's texts of the changed files, as `--changed-since` reads them. */
-const formerTexts = (workspace: string) =>
-  [...readPast(base, workspace, []).changed.values()].map((source) => source.kind === 'text' && source.text).sort();
+const baseTexts = (workspace: string) =>
+  [...readMergeBaseSnapshot(base, workspace, []).changed.values()].map((source) => source.kind === 'text' && source.text).sort();
 
 const withSubmodules = ['--depth=1', '--recurse-submodules', '--shallow-submodules'];
 
@@ -80,12 +80,12 @@ test('plan marks a checkout owned by another user and its submodules as safe, bu
   const foreign = { GIT_TEST_ASSUME_DIFFERENT_OWNER: '1', GIT_CONFIG_NOSYSTEM: '1', GIT_CONFIG_GLOBAL: path.join(home, 'config') };
   const { since, warning, env } = plan(workspace, { 'working-directory': 'lib' }, foreign);
   assert.deepEqual([since, warning], [base, undefined]);
-  withEnv(foreign, () => assert.throws(() => formerTexts(workspace), /dubious ownership.*safe\.directory/));
+  withEnv(foreign, () => assert.throws(() => baseTexts(workspace), /dubious ownership.*safe\.directory/));
   const other = clone();
   withEnv({ ...foreign, ...env }, () => {
-    assert.deepEqual(formerTexts(workspace), [':base', ':former']);
-    assert.equal(askGit(workspace, 'config', 'user.name'), 'Kept');
-    assert.throws(() => formerTexts(other), /dubious ownership/);
+    assert.deepEqual(baseTexts(workspace), [':base', ':former']);
+    assert.equal(gitOutput(workspace, 'config', 'user.name'), 'Kept');
+    assert.throws(() => baseTexts(other), /dubious ownership/);
   });
 });
 
@@ -109,9 +109,9 @@ test("in a partial clone, plan fetches the base commit's files, or warns if it c
   for (const flags of [['--filter=blob:none'], ['--filter=tree:0'], ['--filter=blob:none', '--sparse']]) {
     const workspace = clone(...flags);
     if (flags.includes('--sparse')) git(workspace, 'sparse-checkout', 'set', 'lib');
-    assert.throws(() => formerTexts(workspace));
+    assert.throws(() => baseTexts(workspace));
     assert.equal(plan(workspace).since, base);
-    assert.deepEqual(formerTexts(workspace), [':base']);
+    assert.deepEqual(baseTexts(workspace), [':base']);
   }
   const [workspace, gone] = [clone('--filter=blob:none'), temporaryDirectory()];
   rmSync(gone, { recursive: true });

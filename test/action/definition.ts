@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 
-export type Texts = Readonly<Record<string, string>>;
+export type StringMap = Readonly<Record<string, string>>;
 
 export interface Step {
   readonly name?: string;
@@ -10,9 +10,9 @@ export interface Step {
   readonly if?: string;
   readonly run?: string;
   readonly shell?: string;
-  readonly env?: Texts;
+  readonly env?: StringMap;
   readonly uses?: string;
-  readonly with?: Texts;
+  readonly with?: StringMap;
 }
 
 export const action: {
@@ -24,4 +24,4 @@ export const action: {
 export const mapValues = <T, U>(record: Readonly<Record<string, T>>, change: (value: T) => U): Record<string, U> =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 
-export const defaults: Texts = mapValues(action.inputs, (input) => input.default ?? '');
+export const defaults: StringMap = mapValues(action.inputs, (input) => input.default ?? '');

@@ -15,7 +15,7 @@ import { readRaceOptions } from '../../cli/src/race/options';
 import { git, repository } from '../cli/netsplit';
 import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
 import { actionlintEnv, actionlintMissing } from '../support/machine/actionlint';
-import { action, defaults, mapValues, type Step, type Texts } from './definition';
+import { action, defaults, mapValues, type Step, type StringMap } from './definition';
 
 const skip = (process.env.CI !== 'true' && actionlintMissing()) || false;
 
@@ -134,10 +134,10 @@ test("GitLab's check reports what a merge request adds, and everything on the de
   const cwd = writeProject({ 'lib/new.ex': faulty }, repository(t, { 'lib/old.ex': faulty }));
   const bin = temporaryDirectory();
   symlinkSync(path.resolve('dist/cli.js'), path.join(bin, 'netsplit'));
-  const reported = (variables: Texts) => {
+  const reported = (variables: StringMap) => {
     const env = { ...labEnv, ...variables, CI_PROJECT_DIR: cwd, PATH: `${bin}:${labEnv.PATH}` };
     assert.equal(spawnSync('bash', ['-ec', scriptOf('check')], { cwd, env }).status, 1);
-    return JSON.parse(readFileSync(path.join(cwd, codeQuality), 'utf8')).map((entry: { location: Texts }) => entry.location.path);
+    return JSON.parse(readFileSync(path.join(cwd, codeQuality), 'utf8')).map((entry: { location: StringMap }) => entry.location.path);
   };
   assert.deepEqual(reported({ CI_MERGE_REQUEST_DIFF_BASE_SHA: 'main' }), ['lib/new.ex']);
   assert.deepEqual(reported({ CI_MERGE_REQUEST_DIFF_BASE_SHA: '' }), ['lib/new.ex', 'lib/old.ex']);

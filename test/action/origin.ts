@@ -11,7 +11,7 @@ import { type Files, temporaryDirectory, writeProject } from '../support/lab';
 export const token = 'token-of-the-job';
 export const authorization = `Basic ${Buffer.from(`x-access-token:${token}`).toString('base64')}`;
 
-export const askGit = (cwd: string, ...args: readonly string[]): string => execFileSync('git', args, { cwd, encoding: 'utf8' }).trim();
+export const gitOutput = (cwd: string, ...args: readonly string[]): string => execFileSync('git', args, { cwd, encoding: 'utf8' }).trim();
 
 export async function createOrigin() {
   const root = temporaryDirectory();
@@ -31,7 +31,7 @@ export async function createOrigin() {
     commit(files: Files = {}): string {
       git(writeProject(files, root), 'add', '--all');
       git(root, 'commit', '--allow-empty', '--message=Change');
-      return askGit(root, 'rev-parse', 'HEAD');
+      return gitOutput(root, 'rev-parse', 'HEAD');
     },
     checkOut(sha: string, depth = 1) {
       const workspace = temporaryDirectory();

@@ -5,16 +5,16 @@ import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { labEnv, temporaryDirectory } from '../support/lab';
-import { action, defaults, mapValues, type Step, type Texts } from './definition';
-import { askGit, token } from './origin';
+import { action, defaults, mapValues, type Step, type StringMap } from './definition';
+import { gitOutput, token } from './origin';
 
 export interface Job {
   readonly workspace: string;
   readonly server: string;
   readonly sha: string;
   readonly event?: readonly [name: string, payload: object];
-  readonly inputs?: Texts;
-  readonly env?: Texts;
+  readonly inputs?: StringMap;
+  readonly env?: StringMap;
   /** The job is cancelled when a step prints this. */
   readonly cancelAt?: RegExp;
 }
@@ -23,7 +23,7 @@ const [temporary, cacheHome] = [temporaryDirectory(), temporaryDirectory()];
 
 /** A copy of this repository as GitHub unpacks an action: without `.git`, `node_modules` and `dist`. */
 export const actionPath = path.join(temporaryDirectory(), 'the action');
-for (const file of askGit('.', 'ls-files', '-z', '--cached', '--others', '--exclude-standard', ':!test').split('\0'))
+for (const file of gitOutput('.', 'ls-files', '-z', '--cached', '--others', '--exclude-standard', ':!test').split('\0'))
   if (file !== 'node_modules' && existsSync(file)) cpSync(file, path.join(actionPath, file));
 
 /** The entries of the fake actions/cache, newest first. */
@@ -65,7 +65,7 @@ function evaluate(expression: string, context: ReadonlyMap<string, string>): str
   return expression.startsWith("'") ? expression.slice(1, -1) : (context.get(expression) ?? '');
 }
 
-function useCache(uses: string, { key = '', path: paths = '', 'restore-keys': prefix }: Texts) {
+function useCache(uses: string, { key = '', path: paths = '', 'restore-keys': prefix }: StringMap) {
   assert.match(uses, /^actions\/cache\/(?:save|restore)@/);
   assert.match(key, /^[^,\n]{1,512}$/);
   const isSave = uses.includes('/save@');
@@ -80,7 +80,7 @@ function useCache(uses: string, { key = '', path: paths = '', 'restore-keys': pr
   return { status: 0, log: '', summary: '', outputs: { 'cache-hit': entry ? String(entry.key === key) : '' } };
 }
 
-async function runScript({ run = '', shell }: Step, own: Texts, job: Job) {
+async function runScript({ run = '', shell }: Step, own: StringMap, job: Job) {
   assert.equal(shell, 'bash');
   const file = (name: string, text = '') => {
     writeFileSync(path.join(temporary, name), text);
@@ -124,6 +124,6 @@ async function runScript({ run = '', shell }: Step, own: Texts, job: Job) {
   const read = (name: string) => readFileSync(name, 'utf8');
   assert.equal(read(env.GITHUB_ENV) + read(env.GITHUB_PATH), '', 'later steps keep their environment');
   const written = [...read(env.GITHUB_OUTPUT).matchAll(/^([\w-]+)(?:=(.*)|<<(.+)\n([\s\S]*?)\n\3)$/gm)];
-  const outputs: Texts = Object.fromEntries(written.map(([, name, line, , lines]) => [name, line ?? lines]));
+  const outputs: StringMap = Object.fromEntries(written.map(([, name, line, , lines]) => [name, line ?? lines]));
   return { status: status as number, log: stdout + stderr, summary: read(env.GITHUB_STEP_SUMMARY), outputs };
 }

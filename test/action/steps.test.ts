@@ -11,22 +11,22 @@ import { marked } from 'marked';
 import { git } from '../cli/netsplit';
 import { validSarif } from '../cli/sarif';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
-import { askGit, authorization, createOrigin, token } from './origin';
+import { authorization, createOrigin, gitOutput, token } from './origin';
 import { actionPath, caches, type Job, runAction } from './runner';
 
-type Ran = Awaited<ReturnType<typeof runAction>>;
+type ActionResult = Awaited<ReturnType<typeof runAction>>;
 
-const faulty = (name: string) => `defmodule ${name} do\n  def join, do: Node.connect("shop@10.0.0.1")\nend\n`;
+const moduleWithFinding = (name: string) => `defmodule ${name} do\n  def join, do: Node.connect("shop@10.0.0.1")\nend\n`;
 
 const origin = await createOrigin();
 for (const name of ['polls', 'election']) cpSync(`examples/${name}`, path.join(origin.root, name), { recursive: true });
 origin.commit();
-const fork = origin.commit({ 'shop/mix.exs': mixExs('shop'), 'shop/lib/old.ex': faulty('Old') });
-const main = origin.commit({ 'shop/lib/later.ex': faulty('Later') });
+const fork = origin.commit({ 'shop/mix.exs': mixExs('shop'), 'shop/lib/old.ex': moduleWithFinding('Old') });
+const main = origin.commit({ 'shop/lib/later.ex': moduleWithFinding('Later') });
 const oddBranch = '$(touch$IFS"ran");`id`';
 git(origin.root, 'branch', oddBranch);
 git(origin.root, 'checkout', '-b', 'feature', fork);
-const pushed = origin.commit({ 'shop/lib/new.ex': faulty('New') });
+const pushed = origin.commit({ 'shop/lib/new.ex': moduleWithFinding('New') });
 origin.commit();
 const head = origin.commit();
 git(origin.root, 'checkout', '--detach', main);
@@ -40,11 +40,11 @@ const push = (ref: string, more = {}) => ['push', { ref, repository: { default_b
 const run = (sha: string, job: Partial<Job> = {}) =>
   runAction({ ...origin.checkOut(sha), ...job, inputs: { 'working-directory': 'shop', ...job.inputs } });
 
-const annotated = ({ commands }: Ran) => commands.map((line) => /file=shop\/lib\/(\w+)\.ex,/.exec(line)?.[1] ?? line);
+const annotatedFiles = ({ commands }: ActionResult) => commands.map((line) => /file=shop\/lib\/(\w+)\.ex,/.exec(line)?.[1] ?? line);
 
-const sarifOf = ({ outputs }: Ran) => validSarif(readFileSync(outputs.sarif!, 'utf8'));
+const sarifOf = ({ outputs }: ActionResult) => validSarif(readFileSync(outputs.sarif!, 'utf8'));
 
-function assertStatus({ status, outputs, log }: Ran, expected: number): void {
+function assertStatus({ status, outputs, log }: ActionResult, expected: number): void {
   assert.deepEqual([status, outputs.status], [expected, String(expected)], log);
 }
 
@@ -53,7 +53,7 @@ test('a pull request at depth 1, without credentials, fails on its own finding a
   const job = { ...checkout, event: pullRequest(), env: { NODE_ENV: 'production' } };
   const first = await run(merge, job);
   assertStatus(first, 1);
-  assert.deepEqual(annotated(first), ['new']);
+  assert.deepEqual(annotatedFiles(first), ['new']);
   assert.match(first.summary, /^## Netsplit check: failed\n[\s\S]*\| `lib\/new\.ex:2:\d+` \| `node-name-as-string` \|/);
   const [{ results }] = sarifOf(first).runs;
   assert.equal(results.length, 1);
@@ -62,14 +62,14 @@ test('a pull request at depth 1, without credentials, fails on its own finding a
   assert.equal(first.context.get('steps.compile.outputs.built'), 'true');
   assert.notDeepEqual(readdirSync(path.join(caches[0]!.folder, '0/netsplit/check')), []);
 
-  assert.equal(askGit(checkout.workspace, 'status', '--porcelain', '--ignored'), '');
-  assert.equal(askGit(checkout.workspace, 'rev-parse', '--is-shallow-repository'), 'true');
+  assert.equal(gitOutput(checkout.workspace, 'status', '--porcelain', '--ignored'), '');
+  assert.equal(gitOutput(checkout.workspace, 'rev-parse', '--is-shallow-repository'), 'true');
   assert.ok(!existsSync(path.join(actionPath, 'node_modules')));
-  const kept = first.log + askGit(checkout.workspace, 'config', '--local', '--list');
+  const kept = first.log + gitOutput(checkout.workspace, 'config', '--local', '--list');
   assert.ok(!kept.includes(token) && !kept.includes(authorization));
 
   const next = await run(merge, { ...job, sha: head });
-  assert.deepEqual(annotated(next), ['new']);
+  assert.deepEqual(annotatedFiles(next), ['new']);
   assert.equal(next.context.get('steps.compile.outputs.built'), undefined);
   assert.equal(next.context.get('steps.cache.outputs.cache-hit'), 'false', 'restored from the earlier commit');
 });
@@ -101,7 +101,7 @@ const events: readonly (readonly [string, string, Partial<Job>, readonly string[
 for (const [name, sha, job, expected] of events) {
   test(`${name} reports: ${expected.join(', ') || 'nothing'}`, async () => {
     const ran = await run(sha, job);
-    assert.deepEqual(annotated(ran), expected, ran.log);
+    assert.deepEqual(annotatedFiles(ran), expected, ran.log);
     assertStatus(ran, expected.length > 0 ? 1 : 0);
   });
 }
@@ -114,11 +114,11 @@ test('the action uses persisted credentials, and falls back to the tool cache if
   mkdirSync(path.join(tools, 'node/22.0.0/x64'), { recursive: true });
   symlinkSync(path.dirname(process.execPath), path.join(tools, 'node/22.0.0/x64/bin'));
   const env = { RUNNER_TOOL_CACHE: tools, PATH: `${tools}/broken:${process.env.PATH}` };
-  assert.deepEqual(annotated(await run(merge, { ...checkout, event: pullRequest(), env })), ['new']);
+  assert.deepEqual(annotatedFiles(await run(merge, { ...checkout, event: pullRequest(), env })), ['new']);
 });
 
 test('without access to the base commit, the action warns and reports all findings', async () => {
-  const [later, added, old, warning] = annotated(await run(merge, { event: pullRequest(), inputs: { token: '' } }));
+  const [later, added, old, warning] = annotatedFiles(await run(merge, { event: pullRequest(), inputs: { token: '' } }));
   assert.deepEqual([later, added, old], ['later', 'new', 'old']);
   assert.match(warning!, /^::warning .*covers the whole project.*403.*fetch-depth: 0/);
 });
@@ -141,7 +141,10 @@ test('a command that cannot run fails the job with status 2 and a reason', async
 test('inputs, paths and code cannot inject shell commands, workflow commands or HTML', async () => {
   const checkout = origin.checkOut(main);
   const [folder, file] = ['a "b" $(touch ran)', '`touch ran`|<img src=x>,\n::notice::injected.ex'];
-  writeProject({ [`${folder}/${file}`]: faulty('Odd').replace(')\n', ') # ##[notice]injected ``` </details><img>\n') }, checkout.workspace);
+  writeProject(
+    { [`${folder}/${file}`]: moduleWithFinding('Odd').replace(')\n', ') # ##[notice]injected ``` </details><img>\n') },
+    checkout.workspace,
+  );
   const ran = await run(main, { ...checkout, inputs: { 'working-directory': folder, 'check-args': `"${file}"` } });
   assertStatus(ran, 1);
   assert.match(ran.log, /##\[notice]injected/);
@@ -153,21 +156,21 @@ test('inputs, paths and code cannot inject shell commands, workflow commands or 
   for (const place of ['.', folder]) assert.ok(!existsSync(path.join(checkout.workspace, place, 'ran')));
 });
 
-const racing = { 'working-directory': 'polls', check: 'false', race: 'true' };
-const warm = { XDG_CACHE_HOME: temporaryDirectory() };
+const raceInputs = { 'working-directory': 'polls', check: 'false', race: 'true' };
+const warmCacheEnv = { XDG_CACHE_HOME: temporaryDirectory() };
 
 test('a failed race shows its steps in the summary; an empty shard or an empty change passes', async () => {
   const checkout = origin.checkOut(merge);
-  const ran = await run(merge, { ...checkout, event: pullRequest(), inputs: racing });
+  const ran = await run(merge, { ...checkout, event: pullRequest(), inputs: raceInputs });
   assertStatus(ran, 1);
   assert.match(ran.commands.join('\n'), /^::error file=polls\/lib\/polls\/tally\.ex,.*race-not-serializable/);
   assert.match(ran.summary, /## Netsplit race: failed[\s\S]*<details>[\s\S]*:ets\.lookup :votes/);
   assert.notDeepEqual(readdirSync(path.join(caches[0]!.folder, '0')), [], 'the agent is cached');
   // Reuse the compiled agent: the other jobs have different cache keys, and would each compile it again.
-  cpSync(path.join(caches[0]!.folder, '0'), path.join(warm.XDG_CACHE_HOME, 'netsplit/lab/agents'), { recursive: true });
+  cpSync(path.join(caches[0]!.folder, '0'), path.join(warmCacheEnv.XDG_CACHE_HOME, 'netsplit/lab/agents'), { recursive: true });
 
-  const inputs = { ...racing, check: 'true', drill: 'true', shard: '9/999', 'race-args': '--from-tests', 'changed-since': merge };
-  const empty = await run(merge, { ...checkout, env: warm, inputs });
+  const inputs = { ...raceInputs, check: 'true', drill: 'true', shard: '9/999', 'race-args': '--from-tests', 'changed-since': merge };
+  const empty = await run(merge, { ...checkout, env: warmCacheEnv, inputs });
   assertStatus(empty, 0);
   assert.deepEqual(empty.summary.match(/^## .*/gm), ['## Netsplit race: passed', '## Netsplit drill: passed']);
   assert.match(empty.summary, /nothing has changed since/);
@@ -175,7 +178,7 @@ test('a failed race shows its steps in the summary; an empty shard or an empty c
   assert.equal(sarifOf(empty).runs[0].automationDetails.id, 'netsplit/polls/race-from-tests/9-of-999/');
 
   const onTwoNodes = { ...inputs, race: 'false', 'drill-args': '--from-tests' };
-  const unchecked = await run(merge, { ...checkout, env: warm, inputs: onTwoNodes });
+  const unchecked = await run(merge, { ...checkout, env: warmCacheEnv, inputs: onTwoNodes });
   assertStatus(unchecked, 0);
   assert.match(unchecked.summary, /^## Netsplit drill: nothing was checked.*no test reaches what has changed/s);
   assert.equal(sarifOf(unchecked).runs[0].automationDetails.id, 'netsplit/polls/drill-from-tests/9-of-999/');
@@ -185,7 +188,10 @@ test('a drill runs once, without the token, after a check with findings and a ra
   const record = path.join(temporaryDirectory(), 'record');
   const setup = `File.write!("${record}", "token: #{"${token}" in Map.values(System.get_env())};", [:append])`;
   const args = `--scenario cut --split 3,2\n--at-most-one 'Election.leader?()' --setup '${setup}'`;
-  const ran = await run(main, { env: warm, inputs: { 'working-directory': 'election', race: 'true', drill: 'true', 'drill-args': args } });
+  const ran = await run(main, {
+    env: warmCacheEnv,
+    inputs: { 'working-directory': 'election', race: 'true', drill: 'true', 'drill-args': args },
+  });
   assertStatus(ran, 2);
   assert.deepEqual(ran.log.match(/(?<=^\$ netsplit )\w+/gm), ['check', 'race', 'drill']);
   assert.match(readFileSync(record, 'utf8'), /^(?:token: false;)+$/);
@@ -200,7 +206,7 @@ test('a drill runs once, without the token, after a check with findings and a ra
 });
 
 test('a cancelled job stops its command and starts no other', async () => {
-  const ran = await run(main, { env: warm, inputs: { ...racing, drill: 'true' }, cancelAt: /\$ netsplit race/ });
+  const ran = await run(main, { env: warmCacheEnv, inputs: { ...raceInputs, drill: 'true' }, cancelAt: /\$ netsplit race/ });
   assertStatus(ran, 2);
   assert.doesNotMatch(ran.log, /race-not-serializable|\$ netsplit drill/);
 });

@@ -29,9 +29,9 @@ interface Cost {
   readonly memory: number;
 }
 
-type Grow = (folder: string, copies: number, project: string) => string;
+type ProjectReplicator = (folder: string, copies: number, project: string) => string;
 
-function compare(folder: string, grow: Grow | undefined, print: (line: string) => void): void {
+function compare(folder: string, grow: ProjectReplicator | undefined, print: (line: string) => void): void {
   const scratch = mkdtempSync(path.join(tmpdir(), 'netsplit-compare-'));
   try {
     const project = path.join(scratch, 'project');
@@ -45,7 +45,7 @@ function compare(folder: string, grow: Grow | undefined, print: (line: string) =
 }
 
 function compareRuns(project: string, scratch: string, print: (line: string) => void): void {
-  const [scan, files] = [scanner(scratch), bySize(project)];
+  const [scan, files] = [astGrepScanner(scratch), sourceFilesBySize(project)];
   const runs = Array.from({ length: rounds }, (_, round) => {
     // Each round edits a file from a different size quintile, smallest first.
     const file = files[Math.floor(((round + 0.5) / rounds) * files.length)] as string;
@@ -68,7 +68,7 @@ function compareRuns(project: string, scratch: string, print: (line: string) => 
 function compareSizes(projectOf: (copies: number) => string, scratch: string, print: (line: string) => void): void {
   const [one, ten] = [1, 10].map((copies) => {
     const project = projectOf(copies);
-    const files = bySize(project);
+    const files = sourceFilesBySize(project);
     const runs = [0, 1, 2].map(() => [firstCheck(project, scratch), checkAfterEdit(files[files.length >> 1] as string, project, scratch)]);
     return [0, 1].map((at) => medians(runs.map((run) => run[at] as Cost)).wall);
   });
@@ -77,7 +77,7 @@ function compareSizes(projectOf: (copies: number) => string, scratch: string, pr
 }
 
 /** Returns the `.ex` files under `lib/`, smallest first. */
-function bySize(project: string): readonly string[] {
+function sourceFilesBySize(project: string): readonly string[] {
   return readdirSync(project, { recursive: true, encoding: 'utf8' })
     .filter((file) => /^(?:apps\/[^/]+\/)?lib\/.*\.ex$/.test(file))
     .map((file) => path.join(project, file))
@@ -85,7 +85,7 @@ function bySize(project: string): readonly string[] {
 }
 
 const check = (project: string, scratch: string): Cost =>
-  measured([process.execPath, path.resolve('dist/cli.js'), 'check', project], scratch);
+  measureCommand([process.execPath, path.resolve('dist/cli.js'), 'check', project], scratch);
 
 function firstCheck(project: string, scratch: string): Cost {
   rmSync(path.join(scratch, 'cache'), { recursive: true, force: true });
@@ -104,7 +104,7 @@ function checkAfterEdit(file: string, project: string, scratch: string): Cost {
 }
 
 /** Returns a function that times an ast-grep scan. ast-grep is fetched with `npm exec`, because only this benchmark needs it. */
-function scanner(scratch: string): (project: string) => Cost {
+function astGrepScanner(scratch: string): (project: string) => Cost {
   const { stdout, stderr, status } = spawnSync('npm', ['exec', '--yes', `--package=${astGrep}`, '-c', 'command -v ast-grep'], {
     encoding: 'utf8',
   });
@@ -114,10 +114,10 @@ function scanner(scratch: string): (project: string) => Cost {
     rules,
     patterns.map((pattern, at) => `id: rule-${at}\nmessage: found\nlanguage: elixir\nrule: { pattern: '${pattern}' }\n`).join('---\n'),
   );
-  return (project) => measured([stdout.trim(), 'scan', '--rule', rules, '--report-style', 'short', project], scratch);
+  return (project) => measureCommand([stdout.trim(), 'scan', '--rule', rules, '--report-style', 'short', project], scratch);
 }
 
-function measured(command: readonly string[], scratch: string): Cost {
+function measureCommand(command: readonly string[], scratch: string): Cost {
   const report = path.join(scratch, 'time');
   const { error, status, stderr } = spawnSync('time', ['-q', '-o', report, '-f', '%e %U %S %M', ...command], {
     stdio: ['ignore', 'ignore', 'pipe'],

@@ -8,24 +8,24 @@ import { pipeline } from 'node:stream/promises';
 
 const megabyte = 1_000_000;
 const [small, large] = [25, 100] as const;
-const mostMegabytes = 300;
+const maxMegabytes = 300;
 
 /** Linear time gives at most `large / small`, quadratic time its square. */
-const mostRatio = (large / small) * 1.5;
+const maxTimeRatio = (large / small) * 1.5;
 
 const request = (n: number) => `09:14:02.117 request_id=F${n.toString(36)} [info] GET /orders/${n} Sent 200 in ${n % 90}ms`;
 const failure = (n: number) => `09:14:02.118 [warning] [libcluster:k8s] unable to connect to :"shop@10.${n % 251}.${n % 241}.${n % 239}"`;
-const mixed = (n: number) => (n % 500 === 0 ? failure(n) : request(n));
+const mixedLogLine = (n: number) => (n % 500 === 0 ? failure(n) : request(n));
 
 const logs: Readonly<Record<string, (n: number) => string>> = {
-  'text with pod prefixes': (n) => `[pod/shop-${n % 3}/app] ${mixed(n)}\n`,
-  'Docker JSON with colours': (n) => `${JSON.stringify({ log: `\x1b[22m${mixed(n)}\x1b[0m\n`, stream: 'stdout' })}\n`,
+  'text with pod prefixes': (n) => `[pod/shop-${n % 3}/app] ${mixedLogLine(n)}\n`,
+  'Docker JSON with colours': (n) => `${JSON.stringify({ log: `\x1b[22m${mixedLogLine(n)}\x1b[0m\n`, stream: 'stdout' })}\n`,
   'only failures': (n) => `${failure(n)}\n`,
-  'one line': (n) => `${mixed(n)} `,
+  'one line': (n) => `${mixedLogLine(n)} `,
 };
 
 /** The last line of the log, which shows that all of it was read. */
-const last = "Protocol 'inet_tcp': register/listen error: eaddrinuse";
+const lastLogLine = "Protocol 'inet_tcp': register/listen error: eaddrinuse";
 
 function* chunksOf(line: (n: number) => string, megabytes: number): Generator<string> {
   for (let n = 0, size = 0; size < megabytes * megabyte; ) {
@@ -34,13 +34,13 @@ function* chunksOf(line: (n: number) => string, megabytes: number): Generator<st
     size += chunk.length;
     yield chunk;
   }
-  yield last;
+  yield lastLogLine;
 }
 
-const reportsUsage = `process.on('exit', () => process.stderr.write(JSON.stringify(process.resourceUsage())))`;
+const printUsageScript = `process.on('exit', () => process.stderr.write(JSON.stringify(process.resourceUsage())))`;
 
 async function measure(line: (n: number) => string, megabytes: number): Promise<{ readonly seconds: number; readonly memory: number }> {
-  const preload = `data:text/javascript,${encodeURIComponent(reportsUsage)}`;
+  const preload = `data:text/javascript,${encodeURIComponent(printUsageScript)}`;
   const child = spawn(process.execPath, ['--import', preload, 'dist/cli.js', 'doctor', '-', '--no-project', '--format', 'json']);
   const [stdout, stderr] = await Promise.all([
     text(child.stdout),
@@ -62,9 +62,9 @@ async function measureDoctor(print: (line: string) => void): Promise<boolean> {
     const { seconds, memory } = await measure(line, large);
     const ratio = seconds / first.seconds;
     print(`| ${name} | ${first.seconds.toFixed(1)} s | ${seconds.toFixed(1)} s | ${ratio.toFixed(1)} | ${Math.round(memory)} MB |`);
-    isWithinLimits &&= ratio <= mostRatio && memory < mostMegabytes;
+    isWithinLimits &&= ratio <= maxTimeRatio && memory < maxMegabytes;
   }
-  if (!isWithinLimits) print(`The limits are a ratio of ${mostRatio} and ${mostMegabytes} MB.`);
+  if (!isWithinLimits) print(`The limits are a ratio of ${maxTimeRatio} and ${maxMegabytes} MB.`);
   return isWithinLimits;
 }
 

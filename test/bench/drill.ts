@@ -4,7 +4,7 @@ import { cpSync, existsSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { labEnv, mixExs, temporaryDirectory } from '../support/lab';
-import { release } from '../support/lab-versions';
+import { commitAndTag } from '../support/lab-versions';
 import { timed, timedNetsplit } from './timed';
 
 const limits = { ratio: 0.5, ofRelease: 1.2, megabytes: 300 };
@@ -20,7 +20,7 @@ const header = `| Project | Flags | Result | Time | Peak memory | Compared | Rat
 
 /** Writes a project with one `:global` process that any node can take over. It passes every scenario, so that none ends early. */
 function generatedProject(): string {
-  return release('v1', {
+  return commitAndTag('v1', {
     '.gitignore': '_build\n',
     'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
     'lib/shop.ex': `defmodule Shop do

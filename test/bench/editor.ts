@@ -8,19 +8,19 @@ import path from 'node:path';
 import { loadParser } from '../../core/elixir/parser';
 import { type Editor, startEditor, uriOf } from '../lsp/editor';
 import { stdio } from '../lsp/transports';
-import { clearing, inTransaction } from '../support/cross-file';
+import { cacheClearingSource, inTransaction } from '../support/cross-file';
 import { grownProject } from './grown-project';
 
 const rounds = 21;
 const lines = 2_000;
 
-interface Measured {
+interface EditorTimings {
   readonly report: string;
   /** The latency of the slowest kind of keystroke, as a multiple of the parse time. */
   readonly worst: number;
 }
 
-async function measureEditor(project: string): Promise<Measured> {
+async function measureEditor(project: string): Promise<EditorTimings> {
   const ending: (() => unknown)[] = [];
   const editor = await startEditor({ after: (end) => void ending.push(end as () => unknown) }, stdio, {
     folders: [uriOf(project)],
@@ -33,7 +33,7 @@ async function measureEditor(project: string): Promise<Measured> {
   }
 }
 
-async function measureIn(editor: Editor, project: string): Promise<Measured> {
+async function measureIn(editor: Editor, project: string): Promise<EditorTimings> {
   const sources = readdirSync(project, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex'));
   // Build the edited file by repeating the longest source file until it has enough lines. The copies keep their original calls.
   const longest = sources.map((file) => readFileSync(path.join(project, file), 'utf8')).sort((a, b) => b.length - a.length)[0] ?? '';
@@ -41,7 +41,7 @@ async function measureIn(editor: Editor, project: string): Promise<Measured> {
   for (let copy = 0; text.split('\n').length < lines; copy++) text += longest.replace(/^defmodule \S+/gm, `$&.Copy${copy}`);
   const file = path.join(project, 'lib/edited.ex');
   writeFileSync(file, text);
-  writeFileSync(path.join(project, 'lib/prices.ex'), clearing);
+  writeFileSync(path.join(project, 'lib/prices.ex'), cacheClearingSource);
   writeFileSync(path.join(project, 'lib/updates.ex'), inTransaction);
   const uri = uriOf(file);
   await editor.open(uri, text);
@@ -68,23 +68,23 @@ async function measureIn(editor: Editor, project: string): Promise<Measured> {
     `first answer: ${first.toFixed(0)} ms`,
     await typing('a keystroke', (round) => `    x${round} = ${round}\n`),
     await typing('a keystroke that leaves a syntax error', (round) => (round === 0 ? '(\n' : 'x')),
-    `an edit mends a finding in another file: ${(await mending(editor, project)).toFixed(0)} ms`,
+    `an edit mends a finding in another file: ${(await timeCrossFileUpdate(editor, project)).toFixed(0)} ms`,
   ].join('\n');
   return { report, worst };
 }
 
-async function mending(editor: Editor, project: string): Promise<number> {
+async function timeCrossFileUpdate(editor: Editor, project: string): Promise<number> {
   const [callee, caller] = [uriOf(project, 'lib/prices.ex'), uriOf(project, 'lib/updates.ex')];
-  await editor.open(callee, clearing);
+  await editor.open(callee, cacheClearingSource);
   await editor.open(caller, inTransaction);
   const times: number[] = [];
   for (let round = 0; round < rounds; round++) {
     assert.equal((await editor.diagnostics(caller)).length, 1);
-    await editor.change(callee, clearing.replace('del', 'get'));
+    await editor.change(callee, cacheClearingSource.replace('del', 'get'));
     const [left, time] = await timed(() => editor.diagnostics(caller));
     assert.deepEqual(left, []);
     times.push(time);
-    await editor.change(callee, clearing);
+    await editor.change(callee, cacheClearingSource);
   }
   return median(times);
 }

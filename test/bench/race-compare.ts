@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
-import { folderOf } from '../../cli/src/cache/user-folder';
+import { userCacheFolder } from '../../cli/src/cache/user-folder';
 import type { Environment } from '../../lab/nodes/child';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { timed, timedNetsplit } from './timed';
@@ -14,7 +14,7 @@ export type Stage = keyof typeof flagsOf;
 
 export const stages = Object.keys(flagsOf) as readonly Stage[];
 
-export interface Measured {
+export interface StageMeasurement {
   readonly stage: Stage;
   readonly isOwn: boolean;
   readonly seconds: number;
@@ -30,7 +30,7 @@ export async function compareBuilds(
   args: readonly string[],
   env: Environment,
   rounds: number,
-): Promise<Measured[]> {
+): Promise<StageMeasurement[]> {
   const compiled = await timed('mix', ['compile'], cwd, { ...env, MIX_ENV: 'test' });
   assert.equal(compiled.status, 0, compiled.stderr);
   // Separate caches keep the two builds from invalidating each other's entries.
@@ -39,9 +39,9 @@ export async function compareBuilds(
   const empty = writeProject({ 'mix.exs': mixExs('empty') });
   await Promise.all(builds.map((build) => timedNetsplit(['race', '--call', ':ok'], empty, build.env, build.cli)));
 
-  const measured: Measured[] = [];
+  const measured: StageMeasurement[] = [];
   for (let round = 0; round < rounds; round++) {
-    for (const build of builds) rmSync(path.join(folderOf(build.env), 'lab/builds'), { recursive: true });
+    for (const build of builds) rmSync(path.join(userCacheFolder(build.env), 'lab/builds'), { recursive: true });
     for (const stage of stages) {
       // Alternate which build runs first.
       for (const build of builds.reverse()) {

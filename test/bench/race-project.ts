@@ -12,7 +12,7 @@ export const table = 'CREATE TABLE items (id serial PRIMARY KEY, stock int)';
  * A planted bug that `--fix` repairs with a transaction, because the Ecto stub has no schemas for other fixes. Its path makes it the first
  * finding.
  */
-const halfDone = {
+const missingTransactionFiles = {
   'lib/batches.ex': `defmodule Batches do
   def move(id) do
     case Shop.Repo.query!("UPDATE items SET stock = 0 WHERE id = $1 AND stock = 1 RETURNING id", [id]).rows do
@@ -65,7 +65,7 @@ export function generatedProject(contexts: number): string {
         use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres
       end
       defmodule Shop, do: def(start(_, _), do: Supervisor.start_link([Shop.Repo], strategy: :one_for_one))`,
-    ...halfDone,
+    ...missingTransactionFiles,
     'priv/repo/migrations/1_items.exs': migration('Items', table),
     'test/test_helper.exs': 'Ecto.Adapters.Postgres.ensure_all_started([], :temporary)\nExUnit.start()',
   });
@@ -79,7 +79,7 @@ const git = (cwd: string, ...args: readonly string[]) =>
   });
 
 /** Makes the project a repository with one commit. */
-export function committed(root: string): string {
+export function initRepository(root: string): string {
   git(root, 'init', '--quiet');
   git(root, 'add', '--all', '--', '.');
   git(root, 'commit', '--quiet', '--no-verify', '--message', 'Before the change');
@@ -92,11 +92,11 @@ export function copyProject(directory: string, copy: string): void {
   // These manifests have absolute paths, through which Mix would delete the original's modules.
   const filter = (file: string) => path.relative(directory, file) !== '.git' && !file.endsWith('/.mix/compile.erlang');
   cpSync(directory, copy, { recursive: true, preserveTimestamps: true, verbatimSymlinks: true, filter });
-  committed(copy);
+  initRepository(copy);
 }
 
 /** Returns the path of the median-sized module among those that write to the database. */
-function usualContext(root: string): string {
+function medianWritingModule(root: string): string {
   const files = git(root, 'ls-files', '--', 'lib/*.ex', 'apps/*/lib/*.ex').split('\n').filter(Boolean);
   const contexts = files
     .map((file) => ({ file, text: readFileSync(path.join(root, file), 'utf8') }))
@@ -114,8 +114,8 @@ function usualContext(root: string): string {
  * Simulates a code change by inserting a no-op statement. With `FILE:LINE` it goes into the enclosing function; otherwise into the module
  * body, which marks all its functions as changed.
  */
-export function change(root: string, named: string | undefined): string {
-  const [file = '', line] = (named ?? usualContext(root)).split(':');
+export function insertNoOp(root: string, named: string | undefined): string {
+  const [file = '', line] = (named ?? medianWritingModule(root)).split(':');
   const lines = git(root, 'show', `HEAD:${file}`).split('\n');
   const opens = (keyword: RegExp) => (text: string) => keyword.test(text.trimStart()) && text.endsWith(' do');
   const at =

@@ -15,7 +15,7 @@ import { labEnv } from '../support/lab';
 import { psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 import { compareBuilds, type Stage, stages } from './race-compare';
-import { change, committed, copyProject, generatedProject, table } from './race-project';
+import { copyProject, generatedProject, initRepository, insertNoOp, table } from './race-project';
 import { timed, timedNetsplit } from './timed';
 
 const limits = { changed: 5, whole: 15, megabytes: 300, timePerScenario: 1.5, proof: 1 };
@@ -33,9 +33,9 @@ const { values, positionals } = parseArgs({
     reuse: { type: 'boolean' },
   },
 });
-const parts = (['changed', 'whole'] as const).filter((part) => (values.only ?? part) === part);
+const runKinds = (['changed', 'whole'] as const).filter((part) => (values.only ?? part) === part);
 const rounds = Number(values.rounds ?? (values.compare ? 1 : 3));
-assert.ok(parts.length > 0, '--only takes `changed` or `whole`.');
+assert.ok(runKinds.length > 0, '--only takes `changed` or `whole`.');
 assert.ok(Number.isInteger(rounds) && rounds > 0, '--rounds takes a whole number.');
 assert.ok(!values.compare || (existsSync(values.compare) && !values.only), '--compare takes a built cli.js, and no --only.');
 
@@ -68,13 +68,13 @@ const memoryOf = (runs: readonly { megabytes: number; vmMegabytes: number }[]) =
 
 const failures: string[] = [];
 
-function limit(what: string, value: number, most: number): void {
+function checkLimit(what: string, value: number, most: number): void {
   if (value > most) failures.push(`${what}: ${value.toFixed(2)}, over the limit of ${most}.`);
 }
 
 /** Prints a row for each kind of run. Returns the mean milliseconds per scenario in the whole run, or 0 if that run is skipped. */
 async function measure(name: string, cwd: string, files: readonly string[], env: Environment, isWarm: boolean, print: Print) {
-  const changed = change(cwd, values.change);
+  const changed = insertNoOp(cwd, values.change);
   const race = async (...more: readonly string[]) => {
     const run = await timedNetsplit(['race', '--from-tests', '--format', 'json', ...more, ...files], cwd, env);
     assert.notEqual(run.stdout, '', run.stderr);
@@ -87,15 +87,15 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
     return run;
   };
   if (!isWarm) await mixTest();
-  for (const part of isWarm ? [] : parts) await race(...flags[part], '--time-budget', '1ms');
+  for (const part of isWarm ? [] : runKinds) await race(...flags[part], '--time-budget', '1ms');
 
   const measured = [];
   for (let round = 0; round < rounds; round++) {
     const plain = await mixTest();
-    for (const part of parts) measured.push({ part, plain, run: await race(...flags[part]) });
+    for (const part of runKinds) measured.push({ part, plain, run: await race(...flags[part]) });
   }
   let msEach = 0;
-  for (const part of parts) {
+  for (const part of runKinds) {
     const own = measured.filter((each) => each.part === part);
     const [wall = 0, cpu = 0] = (['seconds', 'cpuSeconds'] as const).map((key) =>
       median(own.map(({ run, plain }) => run[key] / plain[key])),
@@ -117,8 +117,8 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
         memoryOf(own.map(({ run }) => run)),
       ]),
     );
-    limit(`${name}, ${part} run against mix test`, wall, limits[part]);
-    limit(`${name}, MB of the CLI`, megabytes, limits.megabytes);
+    checkLimit(`${name}, ${part} run against mix test`, wall, limits[part]);
+    checkLimit(`${name}, MB of the CLI`, megabytes, limits.megabytes);
   }
   const whole = measured.filter(({ part }) => part === 'whole').map(({ run }) => run);
   let isProven = false;
@@ -128,7 +128,7 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
     const ratio = proofMs / 1000 / median(whole.map(({ seconds }) => seconds));
     const memory = memoryOf([{ megabytes, vmMegabytes }]);
     print(row([name, `proving the fix of ${file}:${failure.line}`, '', '', '', `${ratio.toFixed(2)}× the whole run`, '', '', memory]));
-    limit(`${name}, one proof against the whole run`, ratio, limits.proof);
+    checkLimit(`${name}, one proof against the whole run`, ratio, limits.proof);
     isProven = true;
     break;
   }
@@ -136,7 +136,7 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
     print(row([name, 'no proven fix to time', ...columns.slice(2).map(() => '')]));
     if (positionals.length === 0) failures.push(`${name}: the planted fault got no proven edit.`);
   }
-  return parts.includes('whole') ? msEach : 0;
+  return runKinds.includes('whole') ? msEach : 0;
 }
 
 const comparedColumns = ['Run: this build, the other', 'Scenarios', 'Edits', 'Wall, s', 'CPU, s', 'CLI, MB', 'Wall', 'CPU'];
@@ -150,8 +150,8 @@ async function compare(other: string, cwd: string, files: readonly string[], env
     const [wall = 0, cpu = 0] = (['seconds', 'cpuSeconds'] as const).map((key) => of(key, true) / of(key, false));
     const pairs = keys.map((key) => [true, false].map((isOwn) => Number(of(key, isOwn).toFixed(1))).join(', '));
     print(row([stage, ...pairs, `${wall.toFixed(2)}×`, `${cpu.toFixed(2)}×`]));
-    limit(`${stage}, CPU against the other build`, cpu, comparedLimits[stage]);
-    limit(`${stage}, MB of the CLI`, of('megabytes', true), limits.megabytes);
+    checkLimit(`${stage}, CPU against the other build`, cpu, comparedLimits[stage]);
+    checkLimit(`${stage}, MB of the CLI`, of('megabytes', true), limits.megabytes);
   }
 }
 
@@ -171,19 +171,20 @@ async function measureGenerated(print: Print): Promise<void> {
     psql(postgres, 'postgres', 'CREATE DATABASE shop_test');
     psql(postgres, 'shop_test', table);
     const env = { ...labEnv, ...postgres.env };
-    if (values.compare) return await compare(values.compare, committed(generatedProject(10)), [], env, print);
-    const generated = (contexts: number) => measure(`${contexts} contexts`, committed(generatedProject(contexts)), [], env, false, print);
+    if (values.compare) return await compare(values.compare, initRepository(generatedProject(10)), [], env, print);
+    const generated = (contexts: number) =>
+      measure(`${contexts} contexts`, initRepository(generatedProject(contexts)), [], env, false, print);
     const small = await generated(10);
     const large = await generated(40);
-    if (small > 0) limit('A scenario of the large project against one of the small', large / small, limits.timePerScenario);
+    if (small > 0) checkLimit('A scenario of the large project against one of the small', large / small, limits.timePerScenario);
   } finally {
     await postgres.stop();
   }
 }
 
 const [project, ...testFiles] = positionals;
-const heads = values.compare ? comparedColumns : columns;
-console.log(`${row(heads)}\n${row(heads.map(() => '---'))}`);
+const tableHeaders = values.compare ? comparedColumns : columns;
+console.log(`${row(tableHeaders)}\n${row(tableHeaders.map(() => '---'))}`);
 await (project ? measureProject(project, testFiles, console.log) : measureGenerated(console.log));
 for (const failure of failures) console.error(failure);
 process.exitCode = failures.length > 0 ? 1 : 0;

@@ -5,10 +5,10 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Environment } from '../../lab/nodes/child';
 
-const reportsMemory = `process.on('exit', () => process.stderr.write('maxRSS ' + process.resourceUsage().maxRSS + ' '))`;
+const printMemoryScript = `process.on('exit', () => process.stderr.write('maxRSS ' + process.resourceUsage().maxRSS + ' '))`;
 
 /** `times` prints the shell's own times, then those of all processes that it has waited for. */
-const reportsCpu = '"$@"; status=$?; times >&2; exit $status';
+const printCpuScript = '"$@"; status=$?; times >&2; exit $status';
 
 /** The resident memory of all Erlang VMs below a process, in megabytes, from the output of `ps`. */
 function memoryOfVms(table: string, ancestor: number | undefined): number {
@@ -24,7 +24,7 @@ function memoryOfVms(table: string, ancestor: number | undefined): number {
  */
 export async function timed(program: string, args: readonly string[], cwd: string, env: Environment) {
   const start = performance.now();
-  const child = spawn('/bin/sh', ['-c', reportsCpu, 'sh', program, ...args], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn('/bin/sh', ['-c', printCpuScript, 'sh', program, ...args], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
   let vmMegabytes = 0;
   const note = (_: unknown, table: string) => {
     vmMegabytes = Math.max(vmMegabytes, memoryOfVms(table, child.pid));
@@ -39,7 +39,7 @@ export async function timed(program: string, args: readonly string[], cwd: strin
 
 /** Runs and measures the built CLI. `megabytes` is the peak memory of the CLI process. */
 export async function timedNetsplit(args: readonly string[], cwd: string, env: Environment, build = 'dist/cli.js') {
-  const cli = ['--import', `data:text/javascript,${encodeURIComponent(reportsMemory)}`, path.resolve(build)];
+  const cli = ['--import', `data:text/javascript,${encodeURIComponent(printMemoryScript)}`, path.resolve(build)];
   const run = await timed(process.execPath, [...cli, ...args], cwd, env);
   return { ...run, megabytes: Number(/maxRSS (\d+)/.exec(run.stderr)?.[1]) / 1000 };
 }

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
-import { clean, directory, elapsed, netsplit, read, write } from './netsplit';
+import { cleanSource, directory, elapsedSource, netsplit, read, write } from './netsplit';
 
 const name = 'netsplit-baseline.json';
 
 /** `elapsedSource` plus a second function with the same kind of finding. */
-const twice = `${elapsed.replace(/end\n$/, '')}
+const sourceWithTwoFindings = `${elapsedSource.replace(/end\n$/, '')}
   def again(work) do
     start = Time.utc_now()
     work.()
@@ -16,7 +16,7 @@ end
 `;
 
 test('a finding in the baseline is not reported, even after its line moves', async (t) => {
-  const cwd = directory(t, { 'lib/a.ex': elapsed, 'lib/b.ex': clean });
+  const cwd = directory(t, { 'lib/a.ex': elapsedSource, 'lib/b.ex': cleanSource });
   const written = await netsplit(['check', '--write-baseline', name], { cwd });
   assert.deepEqual([written.status, written.stdout], [0, '']);
   assert.match(written.stderr, /1 finding written to `netsplit-baseline\.json`/);
@@ -24,14 +24,14 @@ test('a finding in the baseline is not reported, even after its line moves', asy
   const known = await netsplit(['check', '--baseline', name], { cwd });
   assert.deepEqual(known, { status: 0, stdout: '', stderr: 'netsplit: No findings in 2 files (1 in the baseline).\n' });
 
-  write(cwd, { 'lib/a.ex': `# A line.\n\n${elapsed.replace('work.()', 'work.() |> IO.inspect()')}` });
+  write(cwd, { 'lib/a.ex': `# A line.\n\n${elapsedSource.replace('work.()', 'work.() |> IO.inspect()')}` });
   assert.equal((await netsplit(['check', '--baseline', name], { cwd })).status, 0);
 });
 
 test('a second occurrence of a finding in the baseline is reported', async (t) => {
-  const cwd = directory(t, { 'lib/a.ex': elapsed });
+  const cwd = directory(t, { 'lib/a.ex': elapsedSource });
   await netsplit(['check', '--write-baseline', name], { cwd });
-  write(cwd, { 'lib/a.ex': twice });
+  write(cwd, { 'lib/a.ex': sourceWithTwoFindings });
   const { status, stdout, stderr } = await netsplit(['check', '--baseline', name, '--format', 'json'], { cwd });
   assert.equal(status, 1);
   const report = JSON.parse(stdout);
@@ -44,7 +44,7 @@ test('a second occurrence of a finding in the baseline is reported', async (t) =
 });
 
 test('a baseline also applies from a subdirectory and to SARIF output', async (t) => {
-  const cwd = directory(t, { 'lib/a.ex': elapsed });
+  const cwd = directory(t, { 'lib/a.ex': elapsedSource });
   await netsplit(['check', '--write-baseline', name], { cwd });
   const inside = await netsplit(['check', '--baseline', `../${name}`], { cwd: path.join(cwd, 'lib') });
   assert.equal(inside.status, 0);
@@ -53,16 +53,16 @@ test('a baseline also applies from a subdirectory and to SARIF output', async (t
 });
 
 test('stale baseline entries are counted only for files that were linted', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource, 'b.ex': elapsedSource });
   await netsplit(['check', '--write-baseline', name], { cwd });
-  write(cwd, { 'a.ex': clean });
+  write(cwd, { 'a.ex': cleanSource });
   const { status, stderr } = await netsplit(['check', '--baseline', name, 'a.ex'], { cwd });
   assert.equal(status, 0);
   assert.match(stderr, /1 finding in the baseline no longer found/);
 });
 
 test('--write-baseline omits suppressed findings', async (t) => {
-  const suppressed = elapsed.replace(
+  const suppressed = elapsedSource.replace(
     '    Time.diff(Time.utc_now(), start)',
     '    # netsplit:disable-for-next-line clock-wall-elapsed -- why\n$&',
   );
@@ -73,7 +73,7 @@ test('--write-baseline omits suppressed findings', async (t) => {
 
 test('a missing or invalid baseline exits with 2, an empty stdout and an explanation', async (t) => {
   const cwd = directory(t, {
-    'a.ex': elapsed,
+    'a.ex': elapsedSource,
     'broken.json': '{ "version": 1,',
     'list.json': '[]',
     'old.json': '{ "version": 7, "findings": [] }',
@@ -98,10 +98,14 @@ test('a missing or invalid baseline exits with 2, an empty stdout and an explana
   }
 });
 
-const naming = (baseline: string): string => JSON.stringify({ baseline });
+const configWithBaseline = (baseline: string): string => JSON.stringify({ baseline });
 
 test('the baseline of .netsplit.json applies unless a flag overrides it', async (t) => {
-  const cwd = directory(t, { 'lib/a.ex': elapsed, '.netsplit.json': naming(`./${name}`), 'empty.json': '{"version":1,"findings":[]}' });
+  const cwd = directory(t, {
+    'lib/a.ex': elapsedSource,
+    '.netsplit.json': configWithBaseline(`./${name}`),
+    'empty.json': '{"version":1,"findings":[]}',
+  });
   const check = (...flags: string[]) => netsplit(['check', ...flags], { cwd });
   const missing = await check();
   assert.equal(missing.status, 2);
@@ -115,22 +119,22 @@ test('the baseline of .netsplit.json applies unless a flag overrides it', async 
   assert.equal((await check()).status, 1);
   write(cwd, { [name]: '<<<<<<< HEAD' });
   assert.match((await check()).stderr, /is not valid: it is not JSON/);
-  write(cwd, { '.netsplit.json': naming('/baseline.json') });
+  write(cwd, { '.netsplit.json': configWithBaseline('/baseline.json') });
   assert.match((await check()).stderr, /\.netsplit\.json:1:13: `baseline` must be/);
 });
 
 test('each file has the baseline of its nearest configuration', async (t) => {
   const cwd = directory(t, {
-    'a/lib/a.ex': elapsed,
-    'a/.netsplit.json': naming(name),
-    'b/lib/b.ex': elapsed,
-    'b/.netsplit.json': naming('../c/shared.json'),
-    'c/lib/c.ex': elapsed,
+    'a/lib/a.ex': elapsedSource,
+    'a/.netsplit.json': configWithBaseline(name),
+    'b/lib/b.ex': elapsedSource,
+    'b/.netsplit.json': configWithBaseline('../c/shared.json'),
+    'c/lib/c.ex': elapsedSource,
   });
   await netsplit(['check', 'a', '--write-baseline', `a/${name}`], { cwd });
   await netsplit(['check', '--write-baseline', 'c/shared.json'], { cwd });
   assert.match((await netsplit(['check'], { cwd })).stdout, /^c\/lib\/c\.ex:[^\n]*\n$/);
-  write(cwd, { 'a/lib/a.ex': clean });
+  write(cwd, { 'a/lib/a.ex': cleanSource });
   assert.match(
     (await netsplit(['check'], { cwd })).stderr,
     /1 finding in the baseline no longer found.*--write-baseline a\/netsplit-baseline/,

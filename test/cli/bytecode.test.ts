@@ -5,11 +5,11 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { asProcess, directory, write } from './netsplit';
 
-const printing = (word: string): string => `console.log('${word}')`;
+const scriptThatPrints = (word: string): string => `console.log('${word}')`;
 
 /** The real loader with a one-line bundle and an empty cache. `run` returns what was printed, and how the bundle was loaded. */
 function installation(t: TestContext) {
-  const cwd = directory(t, { 'cli.js': readFileSync('dist/cli.js'), 'check.js': printing('old') });
+  const cwd = directory(t, { 'cli.js': readFileSync('dist/cli.js'), 'check.js': scriptThatPrints('old') });
   const folder = path.join(cwd, 'cache/netsplit/bytecode');
   async function run(flags: readonly string[] = [], more: Readonly<Record<string, string>> = {}): Promise<string> {
     const env = { NODE_DEBUG: 'netsplit', NETSPLIT_BYTECODE_DIR: '', XDG_CACHE_HOME: path.join(cwd, 'cache'), ...more };
@@ -35,7 +35,7 @@ test('bytecode is cached separately for a changed source of equal length, and fo
   assert.equal(await run(), 'old, compiled');
   await run([], flags);
   assert.deepEqual([await run(), await run([], flags)], ['old, bytecode', 'old, bytecode']);
-  write(cwd, { 'check.js': printing('new') });
+  write(cwd, { 'check.js': scriptThatPrints('new') });
   assert.deepEqual([await run(), await run()], ['new, compiled', 'new, bytecode']);
 });
 

@@ -5,8 +5,26 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import fc from 'fast-check';
 import { chunkMarker } from '../../cli/src/process/shared-chunks';
-import { bare, clearing, clustered, endless, files, inTransaction } from '../support/cross-file';
-import { asProcess, bundle, clean, directory, elapsed, late, mix, netsplit, type Outcome, write } from './netsplit';
+import {
+  cacheClearingSource,
+  clusteredApplication,
+  files,
+  inTransaction,
+  stockWithDirectRpc,
+  wrapperWithoutTimeout,
+} from '../support/cross-file';
+import {
+  asProcess,
+  bundle,
+  cleanSource,
+  directory,
+  elapsedSource,
+  mix,
+  netsplit,
+  type Outcome,
+  otpDependentSource,
+  write,
+} from './netsplit';
 
 /** Creates an empty cache, with helpers to run `check` on it and to inspect its files. */
 function cache(t: TestContext) {
@@ -20,17 +38,17 @@ function cache(t: TestContext) {
   };
 }
 
-const timeless = ({ stdout, ...rest }: Outcome) => ({ ...rest, stdout: stdout.replace(/"durationMs": \d+/, '') });
+const withoutDuration = ({ stdout, ...rest }: Outcome) => ({ ...rest, stdout: stdout.replace(/"durationMs": \d+/, '') });
 
 test('after file and configuration changes, the cached report equals the uncached one', async (t) => {
   const { run, state } = cache(t);
   const contents: Readonly<Record<string, readonly (string | undefined)[]>> = {
     ...Object.fromEntries(Object.entries(files).map(([file, text]) => [file, [undefined, text]])),
-    'lib/shop/application.ex': [files['lib/shop/application.ex'], clustered],
-    'lib/shop/stock.ex': [bare, undefined],
-    'lib/shop/remote.ex': [endless, undefined, clean],
-    'lib/late.ex': [late, elapsed, undefined],
-    'lib/new/elapsed.ex': [elapsed, undefined],
+    'lib/shop/application.ex': [files['lib/shop/application.ex'], clusteredApplication],
+    'lib/shop/stock.ex': [stockWithDirectRpc, undefined],
+    'lib/shop/remote.ex': [wrapperWithoutTimeout, undefined, cleanSource],
+    'lib/late.ex': [otpDependentSource, elapsedSource, undefined],
+    'lib/new/elapsed.ex': [elapsedSource, undefined],
     '.netsplit.json': ['{ "rules": { "clock-wall-elapsed": "error" } }', '{ "exclude": ["lib/new"] }', '{', undefined],
     'lib/.netsplit.json': ['{ "profile": "strict" }', undefined],
     '.gitignore': ['late.ex\n', undefined],
@@ -49,17 +67,17 @@ test('after file and configuration changes, the cached report equals the uncache
     }
     const [remembered, linted] = await Promise.all([run(cwd, ...args), netsplit(['check', ...args, '--no-cache'], { cwd })]);
     const done = JSON.stringify(order.slice(0, at + 3).map((edit) => edit.file));
-    assert.deepEqual(timeless(remembered), timeless(linted), done);
+    assert.deepEqual(withoutDuration(remembered), withoutDuration(linted), done);
     if (linted.status === 2) continue;
     const before = state();
-    assert.deepEqual(timeless(await run(cwd, ...args)), timeless(remembered), done);
+    assert.deepEqual(withoutDuration(await run(cwd, ...args)), withoutDuration(remembered), done);
     assert.deepEqual(state(), before, `not remembered: ${done}`);
   }
 });
 
 test('a corrupt or truncated cache file, or one from another project, is replaced', async (t) => {
   const { run, folder, state } = cache(t);
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   const right = await run(cwd);
   const [name = ''] = readdirSync(folder);
   const file = path.join(folder, name);
@@ -79,7 +97,7 @@ test('a corrupt or truncated cache file, or one from another project, is replace
     assert.equal(readFileSync(file, 'latin1'), good);
   }
   // A cache file copied from another project must not be used.
-  const other = directory(t, { 'a.ex': clean });
+  const other = directory(t, { 'a.ex': cleanSource });
   await run(other);
   const [added = ''] = readdirSync(folder).filter((each) => each !== name);
   writeFileSync(path.join(folder, added), good, 'latin1');
@@ -100,7 +118,7 @@ test("another build's cache is ignored, and obsolete cache folders are removed",
       path.join(other, file),
       readFileSync(file, 'utf8').replaceAll('across midnight', 'across noon').replaceAll(id, 'CHANGED'),
     );
-  const run = { cwd: directory(t, { 'a.ex': elapsed }), env: { XDG_CACHE_HOME: home } };
+  const run = { cwd: directory(t, { 'a.ex': elapsedSource }), env: { XDG_CACHE_HOME: home } };
   assert.match((await asProcess(['check'], { ...run, bundle: path.join(other, 'dist/cli.js') })).stdout, /across noon/);
   assert.match((await asProcess(['check'], run)).stdout, /across midnight/);
   assert.deepEqual(readdirSync(path.join(home, 'netsplit')), ['check']);
@@ -108,14 +126,18 @@ test("another build's cache is ignored, and obsolete cache folders are removed",
 
 test('concurrent runs with different flags and inputs leave a valid cache', async (t) => {
   const { run, folder } = cache(t);
-  const cwd = directory(t, { 'mix.exs': mix, 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/prices.ex': cacheClearingSource, 'lib/updates.ex': inTransaction });
   const env = { XDG_CACHE_HOME: path.join(folder, '../..') };
   const [right, ...others] = await Promise.all([
     netsplit(['check', '--strict', '--no-cache'], { cwd }),
     run(cwd, '--strict'),
     run(cwd, '--strict'),
     run(cwd),
-    asProcess(['check', '--strict', '--stdin-filename', 'lib/prices.ex', '-'], { cwd, env, input: clearing.replace('del', 'get') }),
+    asProcess(['check', '--strict', '--stdin-filename', 'lib/prices.ex', '-'], {
+      cwd,
+      env,
+      input: cacheClearingSource.replace('del', 'get'),
+    }),
   ]);
   assert.match(right.stdout, /told-before-commit/);
   assert.deepEqual([others[0], others[1], await run(cwd, '--strict')], [right, right, right]);
@@ -124,7 +146,7 @@ test('concurrent runs with different flags and inputs leave a valid cache', asyn
 
 test('the cache keeps at most 32 projects, and does not delete unrelated files', async (t) => {
   const { run, folder } = cache(t);
-  const cwd = directory(t, { 'a.ex': clean });
+  const cwd = directory(t, { 'a.ex': cleanSource });
   mkdirSync(folder, { recursive: true });
   for (let at = 0; at < 100; at++) writeFileSync(path.join(folder, String(at).padStart(32, '0')), '');
   writeFileSync(path.join(folder, 'foreign'), '');
@@ -137,7 +159,7 @@ test('the cache keeps at most 32 projects, and does not delete unrelated files',
 
 test('--no-cache, --diff and --fix write no cache, and no cache file is written into the project', async (t) => {
   const { run, folder } = cache(t);
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   for (const flag of ['--no-cache', '--diff', '--fix']) assert.notEqual((await run(cwd, flag)).status, 2, flag);
   assert.equal(existsSync(folder), false);
   await run(cwd);
@@ -146,7 +168,7 @@ test('--no-cache, --diff and --fix write no cache, and no cache file is written 
 });
 
 test('an unwritable cache does not affect the run', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed, file: '' });
+  const cwd = directory(t, { 'a.ex': elapsedSource, file: '' });
   const env = { XDG_CACHE_HOME: path.join(cwd, 'file') };
   const first = await asProcess(['check'], { cwd, env });
   assert.deepEqual([first.status, first.stderr], [1, 'netsplit: 1 warning in 1 file.\n']);

@@ -15,7 +15,7 @@ interface Place {
   suggestions: { edits: object[] }[];
 }
 
-async function reported(cwd: string, ...flags: string[]) {
+async function checkReport(cwd: string, ...flags: string[]) {
   const { findings, summary } = JSON.parse((await netsplit(['check', '--format', 'json', ...flags], { cwd })).stdout);
   const places: Place[][] = findings.map((finding: Place) => [finding, ...finding.related.filter((place) => place.suggestions)]);
   return { findings, summary, places, lines: places.map((all) => all.map(({ range }) => range.start.line)) };
@@ -24,7 +24,7 @@ async function reported(cwd: string, ...flags: string[]) {
 test('locations with one cause are merged into one finding, also when cached, and each has its own edit', async (t) => {
   const cwd = directory(t, oneCause);
   for (const _run of ['cold', 'cached']) {
-    const { findings, summary, places, lines } = await reported(cwd);
+    const { findings, summary, places, lines } = await checkReport(cwd);
     assert.deepEqual([lines, summary.info], [[[7, 8, 9]], 1]);
     assert.match(findings[0].message, / Also in 2 more places\.$/);
     assert.equal(new Set(places[0]?.map(({ suggestions }) => JSON.stringify(suggestions[0]?.edits))).size, 3);
@@ -39,7 +39,7 @@ test('--apply-suggestion edits a related location, and the finding remains until
   const cwd = directory(t, oneCause);
   const apply = async (line: number) => {
     assert.equal((await netsplit(['check', '--apply-suggestion', `lib/zones.ex:${line}`], { cwd })).status, 0);
-    return (await reported(cwd)).lines;
+    return (await checkReport(cwd)).lines;
   };
   assert.deepEqual(await apply(8), [[7, 8]]);
   assert.match(read(cwd, 'lib/zones.ex'), /Ledger,\n +\{South/);
@@ -50,9 +50,9 @@ test('--apply-suggestion edits a related location, and the finding remains until
 test('a disable comment suppresses only its own location of a merged finding, and is not reported as unused', async (t) => {
   const disabled = (text: string, name: string) => text.replace(`:${name}},`, `$& # netsplit:disable-for-this-line ${rule} -- known`);
   const cwd = directory(t, { ...oneCause, 'lib/zones.ex': disabled(zones, 'south') });
-  assert.deepEqual((await reported(cwd)).lines, [[7, 9]]);
+  assert.deepEqual((await checkReport(cwd)).lines, [[7, 9]]);
   write(cwd, { 'lib/zones.ex': disabled(disabled(zones, 'south'), 'north') });
-  const { lines, summary } = await reported(cwd);
+  const { lines, summary } = await checkReport(cwd);
   assert.deepEqual([lines, summary.suppressed], [[[9]], 2]);
 });
 
@@ -60,18 +60,18 @@ test('a baseline records each location of a merged finding, so an added location
   const cwd = directory(t, oneCause);
   await netsplit(['check', '--write-baseline', 'known.json'], { cwd });
   assert.equal(JSON.parse(read(cwd, 'known.json')).findings.length, 3);
-  assert.deepEqual((await reported(cwd, '--baseline', 'known.json')).lines, []);
+  assert.deepEqual((await checkReport(cwd, '--baseline', 'known.json')).lines, []);
   write(cwd, { 'lib/zones.ex': zones.replace(':west}', ':west},\n      {West, name: :far_west}') });
-  assert.deepEqual((await reported(cwd, '--baseline', 'known.json')).lines, [[10]]);
+  assert.deepEqual((await checkReport(cwd, '--baseline', 'known.json')).lines, [[10]]);
 });
 
 test('children with global names are separate findings, and are merged only in a single-node project', async (t) => {
   const named = zones.replace(/name: (:\w+)/g, 'name: {:global, $1}').replace(',\n      Ledger', '');
-  const { findings } = await reported(directory(t, { ...oneCause, 'lib/zones.ex': named }));
+  const { findings } = await checkReport(directory(t, { ...oneCause, 'lib/zones.ex': named }));
   assert.deepEqual(
     findings.map(({ rule, range }: Place & { rule: string }) => `${rule} ${range.start.line}`),
     [7, 8, 9].map((line) => `global-name-already-started ${line}`),
   );
   const alone = directory(t, { ...oneCause, 'lib/zones.ex': named, 'rel/vm.args.eex': '-name zones@127.0.0.1\n' });
-  assert.deepEqual((await reported(alone)).lines, [[7, 8, 9]]);
+  assert.deepEqual((await checkReport(alone)).lines, [[7, 8, 9]]);
 });

@@ -2,8 +2,20 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { clustered, files, names } from '../support/cross-file';
-import { clean, directory, elapsed, elapsedFixed, git, late, mix, netsplit, read, repository, write } from './netsplit';
+import { clusteredApplication, files, names } from '../support/cross-file';
+import {
+  cleanSource,
+  directory,
+  elapsedSource,
+  fixedElapsedSource,
+  git,
+  mix,
+  netsplit,
+  otpDependentSource,
+  read,
+  repository,
+  write,
+} from './netsplit';
 
 async function filesWithFindings(cwd: string, ...args: readonly string[]): Promise<readonly string[]> {
   const { status, stdout, stderr } = await netsplit(['check', '--format', 'concise', ...args], { cwd });
@@ -12,17 +24,22 @@ async function filesWithFindings(cwd: string, ...args: readonly string[]): Promi
 }
 
 test('--changed-since reports findings added since the merge base, committed or not', async (t) => {
-  const cwd = repository(t, { 'lib/old.ex': elapsed, 'lib/committed.ex': clean, 'lib/dirty.ex': clean, 'lib/staged.ex': clean });
+  const cwd = repository(t, {
+    'lib/old.ex': elapsedSource,
+    'lib/committed.ex': cleanSource,
+    'lib/dirty.ex': cleanSource,
+    'lib/staged.ex': cleanSource,
+  });
   git(cwd, 'checkout', '-q', '-b', 'feature');
-  write(cwd, { 'lib/committed.ex': elapsed });
+  write(cwd, { 'lib/committed.ex': elapsedSource });
   git(cwd, 'commit', '-q', '-a', '-m', 'Change');
-  write(cwd, { 'lib/staged.ex': elapsed });
+  write(cwd, { 'lib/staged.ex': elapsedSource });
   git(cwd, 'add', '.');
-  write(cwd, { 'lib/dirty.ex': elapsed, 'lib/new.ex': elapsed });
+  write(cwd, { 'lib/dirty.ex': elapsedSource, 'lib/new.ex': elapsedSource });
   // Later commits on main do not count as changes of this branch.
   git(cwd, 'stash', '-q', '-u');
   git(cwd, 'checkout', '-q', 'main');
-  write(cwd, { 'lib/old.ex': `# Moved on.\n${elapsed}` });
+  write(cwd, { 'lib/old.ex': `# Moved on.\n${elapsedSource}` });
   git(cwd, 'commit', '-q', '-a', '-m', 'Go on');
   git(cwd, 'checkout', '-q', 'feature');
   git(cwd, 'stash', 'pop', '-q');
@@ -39,7 +56,7 @@ test('--changed-since reports findings added since the merge base, committed or 
 });
 
 test('--changed-since exits with 0 and a note if nothing changed', async (t) => {
-  const cwd = repository(t, { 'a.ex': elapsed });
+  const cwd = repository(t, { 'a.ex': elapsedSource });
   const { status, stdout, stderr } = await netsplit(['check', '--changed-since', 'HEAD', '--format', 'json'], { cwd });
   assert.equal(status, 0);
   assert.deepEqual(JSON.parse(stdout).findings, []);
@@ -47,7 +64,11 @@ test('--changed-since exits with 0 and a note if nothing changed', async (t) => 
 });
 
 test('--changed-since reports findings that a change causes in unchanged files', async (t) => {
-  const cwd = repository(t, { ...files, 'lib/shop/names.ex': names.replace('name}}', '{name, node()}}}'), 'lib/late.ex': late });
+  const cwd = repository(t, {
+    ...files,
+    'lib/shop/names.ex': names.replace('name}}', '{name, node()}}}'),
+    'lib/late.ex': otpDependentSource,
+  });
   const blamed = (...args: readonly string[]) => filesWithFindings(cwd, '--changed-since', 'HEAD', ...args);
   assert.deepEqual(await blamed(), []);
   // The process name no longer includes the node, so the start in leader.ex now conflicts across nodes.
@@ -68,8 +89,8 @@ test('--changed-since reports findings that a change causes in unchanged files',
 });
 
 test('--changed-since reads deleted files from the base commit, and follows symlinks', async (t) => {
-  const cluster = clustered.replace('Shop.Application', 'Shop.Cluster');
-  const cwd = repository(t, { ...files, 'lib/shop/cluster.ex': cluster, 'other/old.ex': elapsed, '.netsplit.json': '{' });
+  const cluster = clusteredApplication.replace('Shop.Application', 'Shop.Cluster');
+  const cwd = repository(t, { ...files, 'lib/shop/cluster.ex': cluster, 'other/old.ex': elapsedSource, '.netsplit.json': '{' });
   symlinkSync('other', path.join(cwd, 'linked'));
   rmSync(path.join(cwd, '.netsplit.json'));
   assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD', 'linked/old.ex'), []);
@@ -80,38 +101,38 @@ test('--changed-since reads deleted files from the base commit, and follows syml
 });
 
 test('--changed-since reports a second occurrence of an old finding, also with a baseline', async (t) => {
-  const cwd = repository(t, { 'a.ex': elapsed });
-  write(cwd, { 'a.ex': `${elapsed}\n${elapsed.replace('Elapsed', 'Again')}` });
+  const cwd = repository(t, { 'a.ex': elapsedSource });
+  write(cwd, { 'a.ex': `${elapsedSource}\n${elapsedSource.replace('Elapsed', 'Again')}` });
   const lines = async (...args: readonly string[]) =>
     (await netsplit(['check', '--changed-since', 'HEAD', ...args], { cwd })).stdout.split('\n').map((line) => line.split(' ')[0]);
   assert.deepEqual(await lines(), ['a.ex:13:5:', '']);
-  write(cwd, { 'a.ex': elapsed });
+  write(cwd, { 'a.ex': elapsedSource });
   await netsplit(['check', '--write-baseline', 'known.json'], { cwd });
-  write(cwd, { 'a.ex': `${elapsed}\n${elapsed.replace('Elapsed', 'Again')}` });
+  write(cwd, { 'a.ex': `${elapsedSource}\n${elapsedSource.replace('Elapsed', 'Again')}` });
   assert.deepEqual(await lines('--baseline', 'known.json'), ['a.ex:13:5:', '']);
 });
 
 test('--changed-since treats findings in a moved file, function or project as old, and those in a copy as new', async (t) => {
-  const second = elapsed.replace('Elapsed', 'Second').replace('def run', 'def time');
-  const cwd = repository(t, { 'app/mix.exs': mix, 'app/lib/old.ex': elapsed + second });
+  const second = elapsedSource.replace('Elapsed', 'Second').replace('def run', 'def time');
+  const cwd = repository(t, { 'app/mix.exs': mix, 'app/lib/old.ex': elapsedSource + second });
   const after = (texts: Record<string, string>, folder = 'app') => {
     for (const name of ['app', 'moved']) rmSync(path.join(cwd, name), { recursive: true, force: true });
     write(path.join(cwd, folder), { 'mix.exs': mix, ...texts });
     return filesWithFindings(path.join(cwd, folder), '--changed-since', 'HEAD');
   };
-  assert.deepEqual(await after({ 'lib/shop/new.ex': `# Edited.\n${elapsed.replace('Elapsed', 'Shop.New')}${second}` }), []);
-  assert.deepEqual(await after({ 'lib/old.ex': elapsed + second }, 'moved'), []);
-  assert.deepEqual(await after({ 'lib/old.ex': second, 'lib/first.ex': elapsed }), []);
-  assert.deepEqual(await after({ 'lib/a.ex': second, 'lib/b.ex': elapsed }), []);
-  assert.deepEqual(await after({ 'lib/old.ex': `# Edited.\n${elapsed}${second}`, 'lib/copy.ex': elapsed }), ['lib/copy.ex']);
-  assert.deepEqual(await after({ 'lib/copy.ex': elapsed, 'lib/moved.ex': elapsed + second }), ['lib/copy.ex']);
-  assert.deepEqual(await after({ 'lib/old.ex': elapsedFixed + second, 'lib/again.ex': elapsed }), ['lib/again.ex']);
-  assert.deepEqual(await after({ 'lib/other.ex': elapsed.replaceAll('start', 'begun') }), ['lib/other.ex']);
+  assert.deepEqual(await after({ 'lib/shop/new.ex': `# Edited.\n${elapsedSource.replace('Elapsed', 'Shop.New')}${second}` }), []);
+  assert.deepEqual(await after({ 'lib/old.ex': elapsedSource + second }, 'moved'), []);
+  assert.deepEqual(await after({ 'lib/old.ex': second, 'lib/first.ex': elapsedSource }), []);
+  assert.deepEqual(await after({ 'lib/a.ex': second, 'lib/b.ex': elapsedSource }), []);
+  assert.deepEqual(await after({ 'lib/old.ex': `# Edited.\n${elapsedSource}${second}`, 'lib/copy.ex': elapsedSource }), ['lib/copy.ex']);
+  assert.deepEqual(await after({ 'lib/copy.ex': elapsedSource, 'lib/moved.ex': elapsedSource + second }), ['lib/copy.ex']);
+  assert.deepEqual(await after({ 'lib/old.ex': fixedElapsedSource + second, 'lib/again.ex': elapsedSource }), ['lib/again.ex']);
+  assert.deepEqual(await after({ 'lib/other.ex': elapsedSource.replaceAll('start', 'begun') }), ['lib/other.ex']);
 });
 
 test('--changed-since compares a submodule with its base commit, and ignores a nested worktree', async (t) => {
-  const inner = repository(t, { 'mix.exs': mix, 'lib/old.ex': elapsed });
-  const cwd = repository(t, { 'mix.exs': mix, 'lib/own.ex': elapsed });
+  const inner = repository(t, { 'mix.exs': mix, 'lib/old.ex': elapsedSource });
+  const cwd = repository(t, { 'mix.exs': mix, 'lib/own.ex': elapsedSource });
   const added = () => filesWithFindings(cwd, '--changed-since', 'HEAD');
   git(cwd, '-c', 'protocol.file.allow=always', 'submodule', 'add', inner, 'libs/inner');
   assert.deepEqual(await added(), ['libs/inner/lib/old.ex']);
@@ -122,7 +143,7 @@ test('--changed-since compares a submodule with its base commit, and ignores a n
   assert.deepEqual(await added(), []);
   git(cwd, 'commit', '-m', 'Move it');
   const moved = path.join(cwd, 'libs/moved');
-  write(moved, { 'lib/new.ex': elapsed });
+  write(moved, { 'lib/new.ex': elapsedSource });
   git(moved, 'add', '.');
   git(moved, 'commit', '-m', 'Go on');
   assert.deepEqual(await added(), ['libs/moved/lib/new.ex']);
@@ -135,32 +156,32 @@ test('--changed-since compares a submodule with its base commit, and ignores a n
 });
 
 test('--changed-since does not mistake a file outside a sparse checkout for a moved one', async (t) => {
-  const cwd = repository(t, { 'lib/a.ex': clean, 'other/old.ex': elapsed });
+  const cwd = repository(t, { 'lib/a.ex': cleanSource, 'other/old.ex': elapsedSource });
   git(cwd, 'sparse-checkout', 'set', 'lib');
-  write(cwd, { 'lib/old.ex': elapsed });
+  write(cwd, { 'lib/old.ex': elapsedSource });
   assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD'), ['lib/old.ex']);
 });
 
 test('--changed-since accepts paths in a different case on a case-insensitive file system', async (t) => {
-  const cwd = repository(t, { 'lib/old.ex': elapsed });
+  const cwd = repository(t, { 'lib/old.ex': elapsedSource });
   if (!existsSync(path.join(cwd, 'LIB'))) return t.skip('this disk tells letter cases apart');
   assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD', path.join(cwd.toUpperCase(), 'LIB')), []);
 });
 
 test('--changed-since --fix edits only changed files', async (t) => {
-  const cwd = repository(t, { 'old.ex': elapsed, 'changed.ex': clean });
-  write(cwd, { 'changed.ex': elapsed });
+  const cwd = repository(t, { 'old.ex': elapsedSource, 'changed.ex': cleanSource });
+  write(cwd, { 'changed.ex': elapsedSource });
   assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD', '--fix'), []);
-  assert.deepEqual([read(cwd, 'old.ex'), read(cwd, 'changed.ex')], [elapsed, elapsedFixed]);
+  assert.deepEqual([read(cwd, 'old.ex'), read(cwd, 'changed.ex')], [elapsedSource, fixedElapsedSource]);
 });
 
 test("--changed-since runs no commands from the repository's Git configuration", async (t) => {
-  const cwd = repository(t, { 'a.ex': clean, 'b.ex': clean, '.gitattributes': '* filter=own diff=own\n' });
+  const cwd = repository(t, { 'a.ex': cleanSource, 'b.ex': cleanSource, '.gitattributes': '* filter=own diff=own\n' });
   const run = (name: string) => `touch ${path.join(cwd, `ran-${name}`)}; cat`;
   for (const key of ['filter.own.clean', 'filter.own.smudge', 'diff.own.command', 'diff.own.textconv', 'diff.external', 'core.fsmonitor'])
     git(cwd, 'config', key, run(key));
   for (const key of ['core.sshCommand', 'core.pager', 'core.hooksPath', 'core.editor']) git(cwd, 'config', key, run(key));
-  write(cwd, { 'a.ex': elapsed, 'b.ex': clean });
+  write(cwd, { 'a.ex': elapsedSource, 'b.ex': cleanSource });
   assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD'), ['a.ex']);
   assert.deepEqual(
     readdirSync(cwd).filter((name) => name.startsWith('ran-')),
@@ -169,18 +190,18 @@ test("--changed-since runs no commands from the repository's Git configuration",
 });
 
 test('--changed-since ignores a conversion to CRLF', async (t) => {
-  const cwd = repository(t, { 'a.ex': elapsed, 'b.ex': elapsed });
-  write(cwd, { 'a.ex': elapsed.replaceAll('\n', '\r\n'), 'b.ex': `\r\n${elapsed}` });
+  const cwd = repository(t, { 'a.ex': elapsedSource, 'b.ex': elapsedSource });
+  write(cwd, { 'a.ex': elapsedSource.replaceAll('\n', '\r\n'), 'b.ex': `\r\n${elapsedSource}` });
   const { status, stdout, stderr } = await netsplit(['check', '--changed-since', 'HEAD'], { cwd });
   assert.deepEqual([status, stdout], [0, '']);
   assert.match(stderr, /1 of 2 files changed since `HEAD`/);
 });
 
 test('--changed-since exits with 2 and an explanation if it cannot compare', async (t) => {
-  const cwd = repository(t, { 'a.ex': elapsed });
+  const cwd = repository(t, { 'a.ex': elapsedSource });
   git(cwd, 'checkout', '-q', '--orphan', 'other');
   git(cwd, 'commit', '-q', '-m', 'Apart');
-  const lone = directory(t, { 'a.ex': elapsed });
+  const lone = directory(t, { 'a.ex': elapsedSource });
   const wrong: readonly (readonly [string, readonly string[], RegExp])[] = [
     [cwd, ['--changed-since', 'nowhere'], /`--changed-since nowhere`: git cannot find this commit/],
     [cwd, ['--changed-since', 'main'], /no common ancestor/],
@@ -197,7 +218,7 @@ test('--changed-since exits with 2 and an explanation if it cannot compare', asy
 });
 
 test("--changed-since shows git's error for an unreadable repository", async (t) => {
-  const cwd = repository(t, { 'a.ex': elapsed });
+  const cwd = repository(t, { 'a.ex': elapsedSource });
   write(cwd, { '.git/config': '[core' });
   assert.match((await netsplit(['check', '--changed-since', 'HEAD'], { cwd })).stderr, /git cannot read the repository: .*bad config line/);
 });

@@ -4,16 +4,16 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { asProcess, clean, directory, elapsed, late, mix, netsplit, start, write } from './netsplit';
+import { asProcess, cleanSource, directory, elapsedSource, mix, netsplit, otpDependentSource, start, write } from './netsplit';
 import { nobody } from './unprivileged';
 
 const place = 'a.ex:5:5: warning[clock-wall-elapsed]';
 
 test('the exit status is 0 without findings, 1 with findings', async (t) => {
-  const cwd = directory(t, { 'a.ex': clean });
+  const cwd = directory(t, { 'a.ex': cleanSource });
   const without = await asProcess(['check'], { cwd });
   assert.deepEqual(without, { status: 0, stdout: '', stderr: 'netsplit: No findings in 1 file.\n' });
-  write(cwd, { 'a.ex': elapsed });
+  write(cwd, { 'a.ex': elapsedSource });
   const found = await asProcess(['check'], { cwd });
   assert.equal(found.status, 1);
   assert.ok(found.stdout.startsWith(place), found.stdout);
@@ -21,7 +21,7 @@ test('the exit status is 0 without findings, 1 with findings', async (t) => {
 });
 
 test('--fail-on sets the lowest severity that exits with 1', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   for (const [failOn, status] of [
     ['error', 0],
     ['warning', 1],
@@ -36,7 +36,7 @@ test('--fail-on sets the lowest severity that exits with 1', async (t) => {
 });
 
 test("--rule overrides a rule's configured level", async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed, '.netsplit.json': '{ "rules": { "clock-wall-elapsed": "hint" } }' });
+  const cwd = directory(t, { 'a.ex': elapsedSource, '.netsplit.json': '{ "rules": { "clock-wall-elapsed": "hint" } }' });
   const configured = await netsplit(['check'], { cwd });
   assert.equal(configured.status, 0);
   assert.match(configured.stdout, /^a\.ex:5:5: hint\[/);
@@ -51,7 +51,7 @@ test("--rule overrides a rule's configured level", async (t) => {
 });
 
 test('invalid arguments exit with 2 and a specific error message', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   const wrong: readonly (readonly [readonly string[], RegExp])[] = [
     [['check', 'nowhere.ex'], /`nowhere\.ex`: does not exist/],
     [['check', 'a.ex/b.ex'], /a part of the path is not a directory/],
@@ -108,9 +108,9 @@ test('an empty file is linted like any other', async (t) => {
 
 test('large, binary and non-UTF-8 files are reported as skipped, and other files are linted', async (t) => {
   const cwd = directory(t, {
-    'a.ex': elapsed,
+    'a.ex': elapsedSource,
     'binary.ex': Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 1, 2]),
-    'large.ex': `${elapsed}${'# filler\n'.repeat(600_000)}`,
+    'large.ex': `${elapsedSource}${'# filler\n'.repeat(600_000)}`,
     'latin1.ex': Buffer.from('# caf\xe9\n', 'latin1'),
     'utf32.exs': Buffer.from([0xff, 0xfe, 0, 0, 0x23, 0, 0, 0]),
   });
@@ -134,10 +134,10 @@ test('large, binary and non-UTF-8 files are reported as skipped, and other files
 test("lines and columns match an editor's with a BOM, CRLF, tabs and emoji", async (t) => {
   const last = (text: string) => text.replace('    Time.diff(Time.utc_now(), start)', '\t"🛒é"; Time.diff(Time.utc_now(), start)');
   const cwd = directory(t, {
-    'bom.ex': `\uFEFF${elapsed}`,
+    'bom.ex': `\uFEFF${elapsedSource}`,
     'bom_first.ex': '\uFEFF# netsplit:disable-for-this-file clock-wall-lease -- none\n',
-    'crlf.ex': elapsed.replaceAll('\n', '\r\n'),
-    'emoji.ex': last(elapsed),
+    'crlf.ex': elapsedSource.replaceAll('\n', '\r\n'),
+    'emoji.ex': last(elapsedSource),
   });
   const { stdout } = await netsplit(['check'], { cwd });
   const places = stdout
@@ -149,14 +149,14 @@ test("lines and columns match an editor's with a BOM, CRLF, tabs and emoji", asy
 });
 
 test('a file with a syntax error is linted as far as it parses', async (t) => {
-  const cwd = directory(t, { 'a.ex': `${elapsed}\ndefmodule Half do\n  def (((\n` });
+  const cwd = directory(t, { 'a.ex': `${elapsedSource}\ndefmodule Half do\n  def (((\n` });
   const outcome = await netsplit(['check'], { cwd });
   assert.equal(outcome.status, 1);
   assert.ok(outcome.stdout.startsWith(place), outcome.stdout);
 });
 
 test('unreadable files and directories are reported with status 2, and the rest is still linted', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed, 'locked/b.ex': elapsed, 'closed.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource, 'locked/b.ex': elapsedSource, 'closed.ex': elapsedSource });
   chmodSync(cwd, 0o755);
   chmodSync(path.join(cwd, 'locked'), 0);
   chmodSync(path.join(cwd, 'closed.ex'), 0);
@@ -172,15 +172,15 @@ test('unreadable files and directories are reported with status 2, and the rest 
 });
 
 test('a file under concurrent writes is either read consistently or reported as being written to', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed });
-  const longer = `# A comment that makes the text longer.\n${elapsed}`;
+  const cwd = directory(t, { 'a.ex': elapsedSource });
+  const longer = `# A comment that makes the text longer.\n${elapsedSource}`;
   const writer = spawn(process.execPath, [
     '-e',
     `const { writeFileSync } = require('node:fs');
      const [file, ...texts] = process.argv.slice(1);
      for (let i = 0; ; i++) { writeFileSync(file, texts[i % 2]); if (i === 0) process.stdout.write('begun'); }`,
     path.join(cwd, 'a.ex'),
-    elapsed,
+    elapsedSource,
     longer,
   ]);
   try {
@@ -206,23 +206,23 @@ test("--stdin-filename lints standard input with that path's configuration and p
   const cwd = directory(t, {
     'app/mix.exs': mix,
     'app/.tool-versions': 'erlang 27.1\n',
-    'app/lib/a.ex': clean,
+    'app/lib/a.ex': cleanSource,
     'quiet/.netsplit.json': '{ "rules": { "clock-wall-elapsed": "off" } }',
   });
-  const inProject = await asProcess(['check', '--stdin-filename', 'app/lib/a.ex', '-'], { cwd, input: late });
+  const inProject = await asProcess(['check', '--stdin-filename', 'app/lib/a.ex', '-'], { cwd, input: otpDependentSource });
   assert.equal(inProject.status, 1);
   // This is a warning because Erlang/OTP 26 and later enable time warps by default.
   assert.match(inProject.stdout, /^app\/lib\/a\.ex:5:5: warning\[clock-wall-elapsed\]/);
-  const alone = await asProcess(['check', '--stdin-filename', 'new.ex', '-'], { cwd, input: `\uFEFF${late}` });
+  const alone = await asProcess(['check', '--stdin-filename', 'new.ex', '-'], { cwd, input: `\uFEFF${otpDependentSource}` });
   assert.match(alone.stdout, /^new\.ex:5:5: info\[/);
-  assert.equal((await asProcess(['check', '--stdin-filename', 'quiet/new.ex', '-'], { cwd, input: elapsed })).status, 0);
+  assert.equal((await asProcess(['check', '--stdin-filename', 'quiet/new.ex', '-'], { cwd, input: elapsedSource })).status, 0);
   const binary = await asProcess(['check', '--stdin-filename', 'new.ex', '-'], { cwd, input: Buffer.from([0, 1]) });
   assert.equal(binary.status, 2);
   assert.match(binary.stderr, /new\.ex: not linted: binary/);
 });
 
 test('reports are deterministic and sorted by path', async (t) => {
-  const files = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`lib/f${i}/${i % 3}.ex`, elapsed]));
+  const files = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`lib/f${i}/${i % 3}.ex`, elapsedSource]));
   const cwd = directory(t, { ...files, 'mix.exs': mix });
   for (const format of ['pretty', 'concise', 'sarif', 'junit']) {
     const [first, second] = await Promise.all([0, 1].map(() => asProcess(['check', '--format', format], { cwd })));
@@ -238,14 +238,14 @@ test('reports are deterministic and sorted by path', async (t) => {
 });
 
 test('--timings prints parse and rule times to stderr', async (t) => {
-  const { stdout, stderr } = await netsplit(['check', '--timings', '--no-progress'], { cwd: directory(t, { 'a.ex': elapsed }) });
+  const { stdout, stderr } = await netsplit(['check', '--timings', '--no-progress'], { cwd: directory(t, { 'a.ex': elapsedSource }) });
   assert.equal(stdout.trimEnd().split('\n').length, 1);
   assert.match(stderr, /\d ms {2}parse/);
   assert.match(stderr, /\d ms {2}clock-wall-elapsed/);
 });
 
 test('check does not crash if its stdout pipe is closed early', async (t) => {
-  const files = Object.fromEntries(Array.from({ length: 400 }, (_, i) => [`f${i}.ex`, elapsed]));
+  const files = Object.fromEntries(Array.from({ length: 400 }, (_, i) => [`f${i}.ex`, elapsedSource]));
   const child = start(['check', '--format', 'json'], { cwd: directory(t, files) });
   child.stdout?.once('data', () => child.stdout?.destroy());
   let stderr = '';
@@ -256,7 +256,7 @@ test('check does not crash if its stdout pipe is closed early', async (t) => {
 });
 
 test('a directory whose name ends in .ex is searched like any other', async (t) => {
-  const cwd = directory(t, { 'odd.ex/a.ex': elapsed });
+  const cwd = directory(t, { 'odd.ex/a.ex': elapsedSource });
   mkdirSync(path.join(cwd, 'empty.ex'));
   assert.match((await netsplit(['check'], { cwd })).stdout, /^odd\.ex\/a\.ex:5:5/);
 });

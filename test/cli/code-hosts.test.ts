@@ -5,16 +5,16 @@ import path from 'node:path';
 import test from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { createLineHashes } from '../../cli/src/format/line-hash';
-import { directory, elapsed, netsplit } from './netsplit';
+import { directory, elapsedSource, netsplit } from './netsplit';
 
 const report = async (format: string, cwd: string, env = {}, ...flags: string[]) =>
   (await netsplit(['check', '--format', format, ...flags], { cwd, env })).stdout;
 const sarif = async (cwd: string, env = {}, ...flags: string[]) => JSON.parse(await report('sarif', cwd, env, ...flags)).runs[0];
 
 test('paths are relative to the repository root, and fingerprints do not depend on that root', async (t) => {
-  const root = directory(t, { 'backend/lib/a.ex': elapsed });
+  const root = directory(t, { 'backend/lib/a.ex': elapsedSource });
   const cwd = path.join(root, 'backend');
-  const [alone] = JSON.parse(await report('gitlab', directory(t, { 'lib/a.ex': elapsed })));
+  const [alone] = JSON.parse(await report('gitlab', directory(t, { 'lib/a.ex': elapsedSource })));
   const expect = async (file: string, base: string, env = {}) => {
     assert.ok((await report('github', cwd, env)).startsWith(`::warning file=${file},`));
     const [{ location, fingerprint }] = JSON.parse(await report('gitlab', cwd, env));
@@ -33,8 +33,8 @@ test('paths are relative to the repository root, and fingerprints do not depend 
 });
 
 test('sarif: suppressed findings are omitted in GitHub Actions or by a flag, and the others keep their fingerprints', async (t) => {
-  const suppressed = elapsed.replace('    Time.diff', '    # netsplit:disable-for-next-line clock-wall-elapsed -- for a log\n$&');
-  const cwd = directory(t, { 'a.ex': suppressed + elapsed.replace('Elapsed', 'Other') });
+  const suppressed = elapsedSource.replace('    Time.diff', '    # netsplit:disable-for-next-line clock-wall-elapsed -- for a log\n$&');
+  const cwd = directory(t, { 'a.ex': suppressed + elapsedSource.replace('Elapsed', 'Other') });
   const { results } = await sarif(cwd);
   assert.equal(results.length, 2);
   const { suppressions: _, ...open } = results[1];

@@ -10,7 +10,19 @@ import { explain } from '../../core/lint/explain';
 import { rules } from '../../core/rules/index';
 import { checksum } from '../../core/text/checksum';
 import { skill, skillPaths } from '../../design/assistant/method';
-import { asProcess, bundle, directory, elapsed, mix, needProcess, netsplit, outcomeOf, read, start, write } from './netsplit';
+import {
+  asProcess,
+  bundle,
+  commandsNeedingProcess,
+  directory,
+  elapsedSource,
+  mix,
+  netsplit,
+  outcomeOf,
+  read,
+  start,
+  write,
+} from './netsplit';
 
 test('--version prints the package version', async (t) => {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -18,7 +30,7 @@ test('--version prints the package version', async (t) => {
 });
 
 test('commands behave the same in-process as in a child process', async (t) => {
-  const files = { 'mix.exs': mix, 'lib/a.ex': elapsed, 'answers.json': '{ "kind": "lock" }' };
+  const files = { 'mix.exs': mix, 'lib/a.ex': elapsedSource, 'answers.json': '{ "kind": "lock" }' };
   const input = '** Connection attempt from node :"a@b" rejected. Invalid challenge reply. **\n';
   const lines = [
     'check --format jsonl',
@@ -32,7 +44,8 @@ test('commands behave the same in-process as in a child process', async (t) => {
     'learn --gotcha clock-wall-elapsed',
     'init',
   ].map((line) => line.split(' '));
-  for (const name of Object.keys(commands)) assert.ok(needProcess.includes(name) || lines.some(([first]) => first === name), name);
+  for (const name of Object.keys(commands))
+    assert.ok(commandsNeedingProcess.includes(name) || lines.some(([first]) => first === name), name);
   for (const args of lines) {
     const [called, started] = [netsplit, asProcess].map(async (run) => {
       const cwd = directory(t, files);
@@ -127,7 +140,7 @@ test("explain prints a rule's page, and suggests the closest id for an unknown r
 });
 
 test('init writes a valid configuration that changes no findings, and never overwrites one', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   const before = await netsplit(['check'], { cwd });
   assert.equal((await netsplit(['init'], { cwd })).status, 0);
   const text = read(cwd, '.netsplit.json');

@@ -1,7 +1,15 @@
 /** Findings that need more than one file. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { application, bare, clustered, endless, files, found, names } from '../support/cross-file';
+import {
+  application,
+  clusteredApplication,
+  expectedFindings,
+  files,
+  names,
+  stockWithDirectRpc,
+  wrapperWithoutTimeout,
+} from '../support/cross-file';
 import { directory, netsplit, write } from './netsplit';
 
 /** Path and rule of each finding. */
@@ -13,30 +21,34 @@ async function check(cwd: string, ...args: readonly string[]): Promise<readonly 
 
 test('cross-file analysis finds a singleton started on every node, and a topology that no supervisor starts', async (t) => {
   const cwd = directory(t, files);
-  assert.deepEqual(await check(cwd), found);
-  assert.deepEqual(await check(cwd, 'lib/shop/leader.ex'), found.slice(1));
-  assert.deepEqual(await check(cwd, 'config'), found.slice(0, 1));
+  assert.deepEqual(await check(cwd), expectedFindings);
+  assert.deepEqual(await check(cwd, 'lib/shop/leader.ex'), expectedFindings.slice(1));
+  assert.deepEqual(await check(cwd, 'config'), expectedFindings.slice(0, 1));
 
-  write(cwd, { 'lib/shop/application.ex': clustered });
-  assert.deepEqual(await check(cwd), found.slice(1));
+  write(cwd, { 'lib/shop/application.ex': clusteredApplication });
+  assert.deepEqual(await check(cwd), expectedFindings.slice(1));
   write(cwd, { 'lib/shop/names.ex': names.replace('name}}', '{name, node()}}}') });
   assert.deepEqual(await check(cwd), []);
   write(cwd, {
     'lib/shop/names.ex': names,
     'lib/shop/application.ex': application.replace('[Shop.Leader]', '[{Highlander, Shop.Leader}]'),
   });
-  assert.deepEqual(await check(cwd), found.slice(0, 1));
+  assert.deepEqual(await check(cwd), expectedFindings.slice(0, 1));
 });
 
 test('callers of an RPC wrapper are not reported, whether it is detected or listed in `rpcWrappers`', async (t) => {
-  const cwd = directory(t, { ...files, 'lib/shop/application.ex': clustered, 'lib/shop/names.ex': names.replace('name}}', 'node()}}') });
+  const cwd = directory(t, {
+    ...files,
+    'lib/shop/application.ex': clusteredApplication,
+    'lib/shop/names.ex': names.replace('name}}', 'node()}}'),
+  });
   assert.deepEqual(await check(cwd), []);
-  write(cwd, { 'lib/shop/stock.ex': bare });
+  write(cwd, { 'lib/shop/stock.ex': stockWithDirectRpc });
   assert.deepEqual(
     (await check(cwd)).map(([path]) => path),
     ['lib/shop/stock.ex', 'lib/shop/stock.ex', 'lib/shop/stock.ex'],
   );
-  write(cwd, { 'lib/shop/stock.ex': files['lib/shop/stock.ex'], 'lib/shop/remote.ex': endless });
+  write(cwd, { 'lib/shop/stock.ex': files['lib/shop/stock.ex'], 'lib/shop/remote.ex': wrapperWithoutTimeout });
   assert.deepEqual(await check(cwd), [['lib/shop/remote.ex', 'rpc-infinite-timeout']]);
   write(cwd, { '.netsplit.json': '{ "rpcWrappers": ["Shop.Remote.call"] }' });
   assert.deepEqual(await check(cwd), []);

@@ -7,7 +7,7 @@ import { electionFile, electionIn, umbrella } from '../support/design-project';
 import { directory, netsplit, read } from './netsplit';
 
 /** The printed commands, each as the arguments that a shell passes to `netsplit`. */
-async function printedIn(cwd: string): Promise<readonly (readonly string[])[]> {
+async function printedDecideCommands(cwd: string): Promise<readonly (readonly string[])[]> {
   const { stdout } = await netsplit(['check', '--format', 'pretty'], { cwd });
   return [...stdout.matchAll(/= design: (.*)/g)].map(([, command]) =>
     execFileSync('sh', ['-c', `netsplit() { printf '%s\\n' "$@"; }; ${command}`], { cwd, encoding: 'utf8' })
@@ -18,7 +18,7 @@ async function printedIn(cwd: string): Promise<readonly (readonly string[])[]> {
 
 test("the printed command uses the application's dependencies, and writes code next to the module", async (t) => {
   const cwd = directory(t, umbrella);
-  const [command = [], ...others] = await printedIn(cwd);
+  const [command = [], ...others] = await printedDecideCommands(cwd);
   assert.deepEqual([command.join(' '), others], ['decide --kind leader --name Shop.Leader --project apps/shop', []]);
   const { situation, recommended } = JSON.parse((await netsplit([...command, '--format', 'json'], { cwd })).stdout);
   assert.deepEqual([situation.runs, recommended.option], [['postgres'], 'postgres-lock']);
@@ -46,14 +46,14 @@ test('JSON findings include the decide command and its arguments, relative to th
 test('the printed command shell-quotes module and folder names', async (t) => {
   const [name, folder] = [`it's $(echo run) \`echo run\`; *`, '-my $shop'];
   const cwd = directory(t, { [`${folder}/mix.exs`]: umbrella['apps/shop/mix.exs'], [`${folder}/lib/a.ex`]: electionIn(`:"${name}"`) });
-  const [command = []] = await printedIn(cwd);
+  const [command = []] = await printedDecideCommands(cwd);
   const { situation } = JSON.parse((await netsplit([...command, '--format', 'json'], { cwd })).stdout);
   assert.deepEqual([situation.name, situation.app], [`:${name}`, 'shop']);
 });
 
 test('the printed command omits a name that is too long for the wizard', async (t) => {
   const cwd = directory(t, { ...umbrella, [electionFile]: electionIn(`Shop.L${'o'.repeat(100)}ng`) });
-  assert.deepEqual(await printedIn(cwd), [['decide', '--kind', 'leader', '--project', 'apps/shop']]);
+  assert.deepEqual(await printedDecideCommands(cwd), [['decide', '--kind', 'leader', '--project', 'apps/shop']]);
 });
 
 test('the generated module is named after the original module and the use case', async (t) => {

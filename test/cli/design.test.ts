@@ -6,13 +6,13 @@ import test from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import { writeFile } from '../../cli/src/files/atomic-write';
 import { rules } from '../../core/rules/index';
-import { mostAsked } from '../../design/decide/decide';
+import { maxQuestionsAsked } from '../../design/decide/decide';
 import type { Decision } from '../../design/decide/types';
 import { sectionsOf } from '../../design/shared/learnings';
-import { ways } from '../../design/simulate/ways';
+import { simulationModels } from '../../design/simulate/models';
 import { symptoms } from '../../doctor/symptoms';
 import { storedAnswers } from '../support/stored-answers';
-import { bundle, directory, elapsed, mix, netsplit, outcomeOf, read, start, write } from './netsplit';
+import { bundle, directory, elapsedSource, mix, netsplit, outcomeOf, read, start, write } from './netsplit';
 import { nobody } from './unprivileged';
 
 const inventory = path.resolve('examples/answers/inventory.yaml');
@@ -55,7 +55,7 @@ test('text and Markdown output both include all warnings', async (t) => {
   const cwd = directory(t, {});
   const as = async (format: string) => (await netsplit(['decide', '--kind', 'leader', '--format', format], { cwd })).stdout;
   const { recommended, assumed }: Decision = JSON.parse(await as('json'));
-  const warnings = [...recommended!.watch, ...assumed.slice(0, mostAsked).map(({ otherwise }) => otherwise)];
+  const warnings = [...recommended!.watch, ...assumed.slice(0, maxQuestionsAsked).map(({ otherwise }) => otherwise)];
   assert.ok(warnings.length > 3);
   for (const format of ['text', 'markdown']) {
     const shown = (await as(format)).replace(/\\(?=\W)/g, '');
@@ -221,14 +221,14 @@ test('--write without a path uses the existing knowledge base, or creates projec
 
 test('--write rejects unusable targets without changing them, and follows a valid symlink', async (t) => {
   const bytes = Buffer.from([0xff, 0xfe, 0x00]);
-  const cwd = directory(t, { 'lib/a.ex': elapsed, 'binary.md': bytes, 'link/target.md': '# Linked\n' });
+  const cwd = directory(t, { 'lib/a.ex': elapsedSource, 'binary.md': bytes, 'link/target.md': '# Linked\n' });
   const failure = async (file: string) => {
     const { status, stdout, stderr } = await netsplit(['decide', '--answers', inventory, '--write', file], { cwd });
     assert.deepEqual([status, stdout], [2, ''], file);
     return stderr;
   };
   assert.match(await failure('lib/a.ex'), /ending in \.md/);
-  assert.equal(read(cwd, 'lib/a.ex'), elapsed);
+  assert.equal(read(cwd, 'lib/a.ex'), elapsedSource);
   assert.match(await failure('binary.md'), /`binary\.md` was not changed, because it cannot be read: not valid UTF-16/);
   assert.deepEqual(readFileSync(path.join(cwd, 'binary.md')), bytes);
   assert.match(await failure('nowhere/a.md'), /its directory does not exist/);
@@ -279,12 +279,12 @@ test('--code creates missing files, and prints a diff for existing ones without 
   // The generated code must pass `netsplit check`.
   assert.equal((await netsplit(['check', 'shop'], { cwd })).status, 0);
   const [file = ''] = written;
-  write(cwd, { [file]: elapsed });
+  write(cwd, { [file]: elapsedSource });
   const again = await run();
   assert.equal(again.status, 0);
   assert.match(again.stderr, /^netsplit: wrote 0 files\.$/m);
   assert.match(again.stderr, /exist and were not changed[\s\S]*^-defmodule Elapsed do$/m);
-  assert.equal(read(cwd, file), elapsed);
+  assert.equal(read(cwd, file), elapsedSource);
 });
 
 const hasTerminal = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0;
@@ -390,7 +390,7 @@ test('simulate lists its components, and shows how one behaves in a partition', 
   const listed = (await run()).stdout.trimEnd().split('\n');
   assert.deepEqual(
     listed.map((line) => line.split(' ')[0]),
-    Object.keys(ways),
+    Object.keys(simulationModels),
   );
   const cart = await run('delta-crdt', 'cart');
   assert.deepEqual([cart.status, cart.stderr], [0, '']);
@@ -476,7 +476,7 @@ test('learn --write adds each entry to the knowledge base only once', async (t) 
 });
 
 test('learn explains missing or invalid arguments, and lists the symptoms', async (t) => {
-  const cwd = directory(t, { 'lib/a.ex': elapsed });
+  const cwd = directory(t, { 'lib/a.ex': elapsedSource });
   const failure = async (...args: readonly string[]) => {
     const { status, stdout, stderr } = await netsplit(['learn', ...args], { cwd });
     assert.deepEqual([status, stdout], [2, ''], args.join(' '));
@@ -494,7 +494,7 @@ test('learn explains missing or invalid arguments, and lists the symptoms', asyn
   assert.match(await failure(), /`--gotcha RULE` or `--investigation SYMPTOM`/);
   assert.match(await failure('--gotcha', 'clock-wall-elapsed', '--investigation', 'messages-vanish'), /use either/);
   assert.match(await failure('--gotcha', 'clock-wall-elapsed', '--write', 'lib/a.ex'), /ending in \.md/);
-  assert.equal(read(cwd, 'lib/a.ex'), elapsed);
+  assert.equal(read(cwd, 'lib/a.ex'), elapsedSource);
 });
 
 test('simulate exits with 0 if its stdout pipe is closed early', async (t) => {

@@ -9,7 +9,7 @@ import { failingLogs, healthyLog } from '../support/logs';
 import { directory, inProcess, mix, netsplit } from './netsplit';
 
 const shortNames = failingLogs['short names']![0];
-const unexplained = failingLogs['a failed connection alone']![0];
+const connectionFailureLog = failingLogs['a failed connection alone']![0];
 
 const misnamedRelease = {
   'mix.exs': mix.replace('deps: []', 'deps: [{:dns_cluster, "~> 0.1"}]'),
@@ -23,7 +23,7 @@ end
 };
 
 test("doctor prints a log's causes as plain text, and in colour with FORCE_COLOR", async (t) => {
-  const cwd = directory(t, { 'app.log': `${shortNames}\n${unexplained.replace('10.0.1.5', '10.0.1.6')}` });
+  const cwd = directory(t, { 'app.log': `${shortNames}\n${connectionFailureLog.replace('10.0.1.5', '10.0.1.6')}` });
   const { status, stdout } = await netsplit(['doctor', 'app.log'], { cwd });
   assert.equal(status, 1);
   assert.match(stdout, /^1\. certain\[short-name-dials-long\]: A node with a short name/);
@@ -152,8 +152,8 @@ test('doctor diagnoses a project without a log, and uses the project to explain 
   const cwd = directory(t, misnamedRelease);
   const [alone, log, without] = await Promise.all([
     netsplit(['doctor'], { cwd }),
-    netsplit(['doctor', '-', '--format', 'json'], { cwd, input: unexplained }),
-    netsplit(['doctor', '-', '--format', 'json', '--no-project'], { cwd, input: unexplained }),
+    netsplit(['doctor', '-', '--format', 'json'], { cwd, input: connectionFailureLog }),
+    netsplit(['doctor', '-', '--format', 'json', '--no-project'], { cwd, input: connectionFailureLog }),
   ]);
   assert.equal(alone.status, 1);
   assert.match(

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
 import { possibleCauseRules } from '../../cli/src/drill/explaining-rules';
-import { findCandidates, possibleCausesOf } from '../../cli/src/drill/possible-causes';
+import { findCauseCandidates, possibleCausesOf } from '../../cli/src/drill/possible-causes';
 import { labRules } from '../../core/lint/lab-rules';
 import { rules } from '../../core/rules/index';
 import { directory, fixture, netsplit, read } from './netsplit';
 
 async function candidatesIn(root: string) {
   const notes: string[] = [];
-  return { notes, found: await findCandidates(root, undefined, { cwd: root, note: (text: string) => notes.push(text) } as never) };
+  return { notes, found: await findCauseCandidates(root, undefined, { cwd: root, note: (text: string) => notes.push(text) } as never) };
 }
 
 test('possibleCauseRules has an entry for every drill rule, and lists only existing lint rules', () => {

@@ -11,16 +11,16 @@ import { drillFileOf } from '../../lab/drill/drill-file';
 import { directory, fixture, fixtures, inProcess, netsplit, read, write } from './netsplit';
 import { validSarif } from './sarif';
 
-const saved = read(fixtures, 'drill/history-1.json');
-const brief = ['--render', 'history-1.json'];
-const render = [...brief, '--verbose'];
+const savedHistory = read(fixtures, 'drill/history-1.json');
+const briefRenderArgs = ['--render', 'history-1.json'];
+const render = [...briefRenderArgs, '--verbose'];
 
 const run = (cwd: string, args: readonly string[], isTTY = false) => inProcess(drill, args, cwd, isTTY);
 
 /** The saved history, after `change` has been applied to its drill. */
 // biome-ignore lint/suspicious/noExplicitAny: a stored file, which the tests damage
-function changed(change: (history: any) => unknown): string {
-  const file = JSON.parse(saved);
+function modifiedHistory(change: (history: any) => unknown): string {
+  const file = JSON.parse(savedHistory);
   change(file.drills[0]);
   return JSON.stringify(file);
 }
@@ -69,7 +69,7 @@ test('a history of version 1 is reported in every format, without Elixir', async
 
 test('the summary is a row for each scenario, the verdict with the timeline, and what to do next', async (t) => {
   const cwd = fixture(t, 'drill');
-  const end = async (...args: string[]) => (await run(cwd, [...brief, ...args])).stdout.split('\n\n').slice(-2).join('\n\n');
+  const end = async (...args: string[]) => (await run(cwd, [...briefRenderArgs, ...args])).stdout.split('\n\n').slice(-2).join('\n\n');
   assert.equal(
     await end('--html', 'out.html'),
     `  passed  boot   8 s
@@ -81,7 +81,7 @@ The drill failed. Timeline: out.html
   );
   assert.match(await end('--write-baseline', 'known.json'), /known {3}kill.+\nNo new failure \(1 in the baseline\)\.\n/s);
   write(cwd, {
-    'history-1.json': changed((history) => onlyBoot(Object.assign(history, { drill: { ...history.drill, scenarios: ['boot'] } }))),
+    'history-1.json': modifiedHistory((history) => onlyBoot(Object.assign(history, { drill: { ...history.drill, scenarios: ['boot'] } }))),
   });
   assert.match(
     await end(),
@@ -90,7 +90,7 @@ The drill failed. Timeline: out.html
 });
 
 test('locations keep their line numbers without the source files, and are relative to the working directory', async (t) => {
-  const bare = await run(directory(t, { 'history-1.json': Buffer.from(`\uFEFF${saved}`, 'utf16le') }), render);
+  const bare = await run(directory(t, { 'history-1.json': Buffer.from(`\uFEFF${savedHistory}`, 'utf16le') }), render);
   assert.equal(bare.status, 1, bare.stderr);
   assert.match(bare.stdout, /--> lib\/ledger\/book\.ex:8:1\n\n/);
   const below = await run(path.join(fixture(t, 'drill'), 'lib'), ['--render', '../history-1.json']);
@@ -98,7 +98,7 @@ test('locations keep their line numbers without the source files, and are relati
 });
 
 test('--render shows no source from outside the project, and escapes terminal control codes', async (t) => {
-  const history = saved.replaceAll('lib/ledger/book.ex', '../notes.txt').replaceAll('a is killed', 'a\\u001b[2J is killed');
+  const history = savedHistory.replaceAll('lib/ledger/book.ex', '../notes.txt').replaceAll('a is killed', 'a\\u001b[2J is killed');
   const root = directory(t, { 'notes.txt': 'private\n'.repeat(20), 'app/mix.exs': '', 'app/history-1.json': history });
   const { stdout } = await run(path.join(root, 'app'), [...render, '--html', 'out.html']);
   assert.match(stdout, /--> \.\.\/notes\.txt:8:1.+a␛\[2J is killed/s);
@@ -122,7 +122,7 @@ test('baselines, --rule, --config and disable comments apply to drill findings',
 });
 
 test('a failure in several drills is one finding', async (t) => {
-  const file = JSON.parse(saved);
+  const file = JSON.parse(savedHistory);
   file.drills.push({ ...file.drills[0], drill: { ...file.drills[0].drill, id: 'again', name: 'again' } });
   const cwd = directory(t, { 'history-1.json': JSON.stringify(file) });
   const { stdout } = await run(cwd, [...render, '--output-file', 'json:out.json']);
@@ -132,8 +132,8 @@ test('a failure in several drills is one finding', async (t) => {
 });
 
 test('a drill that stopped early exits with 2 and writes no baseline, but a skipped scenario is no error', async (t) => {
-  const stopped = changed((history) => onlyBoot(Object.assign(history, { stopped: { why: 'time-budget', message: 'no time.' } })));
-  const skipped = changed((history) => onlyBoot(Object.assign(history, { skipped: [{ scenario: 'kill', reason: 'not here.' }] })));
+  const stopped = modifiedHistory((history) => onlyBoot(Object.assign(history, { stopped: { why: 'time-budget', message: 'no time.' } })));
+  const skipped = modifiedHistory((history) => onlyBoot(Object.assign(history, { skipped: [{ scenario: 'kill', reason: 'not here.' }] })));
   const cwd = directory(t, { 'stopped.json': stopped, 'skipped.json': skipped });
   const events = await run(cwd, ['--render', 'stopped.json', '--format', 'events']);
   const { type, stopped: why } = JSON.parse(events.stdout);
@@ -141,7 +141,9 @@ test('a drill that stopped early exits with 2 and writes no baseline, but a skip
   assert.match((await run(cwd, ['--render', 'stopped.json', '--write-baseline', 'known.json'])).stderr, /no baseline was written/);
   assert.ok(!existsSync(path.join(cwd, 'known.json')));
   write(cwd, {
-    'unstarted.json': changed((history) => Object.assign(history, { stopped: JSON.parse(stopped).drills[0].stopped, clusters: [] })),
+    'unstarted.json': modifiedHistory((history) =>
+      Object.assign(history, { stopped: JSON.parse(stopped).drills[0].stopped, clusters: [] }),
+    ),
   });
   assert.match((await run(cwd, ['--render', 'unstarted.json', '--verbose'])).stdout, /kill +not run +no time\.\n\n2 scenarios: 2 not run/);
   const excused = await run(cwd, ['--render', 'skipped.json']);
@@ -150,7 +152,7 @@ test('a drill that stopped early exits with 2 and writes no baseline, but a skip
 });
 
 test('a drill with nothing to observe reports "survived" rather than "passed", and suggests flags', async (t) => {
-  const idle = changed((history) => {
+  const idle = modifiedHistory((history) => {
     onlyBoot(history);
     Object.assign(history.drill, { scenarios: ['boot'], expressions: {} });
     for (const timeline of [history.control, ...history.clusters]) {
@@ -167,9 +169,9 @@ test('a drill with nothing to observe reports "survived" rather than "passed", a
     assert.match(stdout + stderr, /survived.+--setup.+--observe/s);
     assert.doesNotMatch(stdout + stderr, /--from-tests/);
   }
-  assert.match((await run(cwd, brief)).stdout, /^ {2}survived {2}boot {2}8 s\n\nNot a pass: .+\nAdd `--explore` .+\n$/);
+  assert.match((await run(cwd, briefRenderArgs)).stdout, /^ {2}survived {2}boot {2}8 s\n\nNot a pass: .+\nAdd `--explore` .+\n$/);
   const phoenix = directory(t, { 'history-1.json': idle, 'mix.exs': '[{:phoenix, "~> 1.8"}]' });
-  for (const args of [brief, render]) assert.match((await run(phoenix, args)).stdout, /`netsplit drill --from-tests` serves/);
+  for (const args of [briefRenderArgs, render]) assert.match((await run(phoenix, args)).stdout, /`netsplit drill --from-tests` serves/);
 });
 
 test('on a terminal, a failed drill writes its picture to the cache unless --html is given', async (t) => {
@@ -177,7 +179,7 @@ test('on a terminal, a failed drill writes its picture to the cache unless --htm
   await run(cwd, render);
   await run(cwd, [...render, '--html', 'out.html'], true);
   assert.ok(!existsSync(path.join(cwd, 'cache')));
-  const file = /\/.+\.html$/m.exec((await run(cwd, brief, true)).stdout)?.[0] ?? '';
+  const file = /\/.+\.html$/m.exec((await run(cwd, briefRenderArgs, true)).stdout)?.[0] ?? '';
   assert.equal(path.dirname(file), path.join(cwd, 'cache/netsplit/pictures'));
   assert.equal(read('/', file), read(cwd, 'out.html'));
 });
@@ -188,10 +190,10 @@ test('wrong flags and damaged histories fail before anything is built or written
     'a.race.exs': '',
     'a.drill.exs': '',
     'empty.json': '',
-    'cut-off.json': saved.slice(0, saved.length / 2),
+    'cut-off.json': savedHistory.slice(0, savedHistory.length / 2),
     'other.json': '{ "version": 1, "findings": [] }',
-    'future.json': saved.replace('"version":1', '"version":5'),
-    'damaged.json': changed((history) => delete history.clusters[0].events[3].at),
+    'future.json': savedHistory.replace('"version":1', '"version":5'),
+    'damaged.json': modifiedHistory((history) => delete history.clusters[0].events[3].at),
     'binary.json': Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0xff, 0xfe, 0]),
   });
   mkdirSync(path.join(cwd, 'none'));
@@ -281,7 +283,7 @@ end
 });
 
 test('a finding lists every scenario in which it occurred', async (t) => {
-  const twice = changed(({ drill, clusters }) => {
+  const twice = modifiedHistory(({ drill, clusters }) => {
     drill.scenarios.push('rolling');
     clusters.push(JSON.parse(JSON.stringify(clusters[0]).replaceAll('"scenario":"kill"', '"scenario":"rolling"')));
   });
@@ -292,7 +294,7 @@ test('a finding lists every scenario in which it occurred', async (t) => {
 
 test('a report written with --output-file matches stdout, including the next step', async (t) => {
   const cwd = fixture(t, 'drill');
-  const { stdout } = await run(cwd, [...brief, '--output-file', 'pretty:out.txt']);
+  const { stdout } = await run(cwd, [...briefRenderArgs, '--output-file', 'pretty:out.txt']);
   assert.match(stdout, /After your fix, run the drill again\.\n$/);
   assert.equal(read(cwd, 'out.txt'), stdout);
 });

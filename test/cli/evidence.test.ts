@@ -4,13 +4,13 @@ import test from 'node:test';
 import { directory, mix, netsplit } from './netsplit';
 
 /** A PubSub pool size that depends on the machine, which is a bug only in a cluster. */
-const varying = `defmodule App.Leader do
+const varyingPoolSource = `defmodule App.Leader do
   def children, do: [{Phoenix.PubSub, name: App.PubSub, pool_size: System.schedulers_online()}]
 end
 `;
 
-const packaged = mix.replace('deps: []', 'deps: [], package: [licenses: ["Apache-2.0"]]');
-const clustered = mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}]');
+const packageMixFile = mix.replace('deps: []', 'deps: [], package: [licenses: ["Apache-2.0"]]');
+const libclusterMixFile = mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}]');
 
 async function check(cwd: string, ...args: readonly string[]) {
   const { status, stdout, stderr } = await netsplit(['check', '--format', 'concise', ...args], { cwd });
@@ -18,14 +18,14 @@ async function check(cwd: string, ...args: readonly string[]) {
 }
 
 test('a cluster-only rule reports `info` without signs of a cluster, and notes its severity in a cluster', async (t) => {
-  const cwd = directory(t, { 'mix.exs': mix, 'lib/leader.ex': varying });
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/leader.ex': varyingPoolSource });
   const none = await check(cwd);
   assert.deepEqual([none.severity, none.status], ['info', 0]);
   assert.match((await netsplit(['check', '--format', 'pretty', '--verbose'], { cwd })).stdout, /In a cluster this is an error\./);
   for (const files of [
-    { 'mix.exs': clustered, 'lib/leader.ex': varying },
-    { 'mix.exs': packaged, 'lib/leader.ex': varying },
-    { 'leader.ex': varying },
+    { 'mix.exs': libclusterMixFile, 'lib/leader.ex': varyingPoolSource },
+    { 'mix.exs': packageMixFile, 'lib/leader.ex': varyingPoolSource },
+    { 'leader.ex': varyingPoolSource },
   ]) {
     const other = directory(t, files as Record<string, string>);
     const { severity, status } = await check(other);
@@ -37,17 +37,17 @@ test('a cluster-only rule reports `info` without signs of a cluster, and notes i
 test('a configured severity is not lowered in a project without a cluster', async (t) => {
   const configured = directory(t, {
     'mix.exs': mix,
-    'lib/leader.ex': varying,
+    'lib/leader.ex': varyingPoolSource,
     '.netsplit.json': '{ "rules": { "pubsub-pool-size-varies": "error" } }',
   });
   assert.equal((await check(configured)).severity, 'error');
-  const plain = directory(t, { 'mix.exs': mix, 'lib/leader.ex': varying });
+  const plain = directory(t, { 'mix.exs': mix, 'lib/leader.ex': varyingPoolSource });
   assert.equal((await check(plain, '--rule', 'pubsub-pool-size-varies=warning')).severity, 'warning');
 });
 
 test('--explain-project lists each sign of a cluster with its location', async (t) => {
   const cwd = directory(t, {
-    'app/mix.exs': clustered,
+    'app/mix.exs': libclusterMixFile,
     'app/lib/watch.ex': 'defmodule App.Watch do\n  def watch, do: :net_kernel.monitor_nodes(true)\nend\n',
     'app/rel/vm.args.eex': '-name app@10.0.0.1\n',
     'app/k8s/app.yaml': 'kind: StatefulSet\nmetadata:\n  name: app\nspec:\n  replicas: 3\n',
@@ -65,12 +65,12 @@ test('--explain-project lists each sign of a cluster with its location', async (
 });
 
 test('--explain-project explains a project without cluster signs, a package, and a file outside any project', async (t) => {
-  const none = await check(directory(t, { 'mix.exs': mix, 'lib/leader.ex': varying }), '--explain-project');
+  const none = await check(directory(t, { 'mix.exs': mix, 'lib/leader.ex': varyingPoolSource }), '--explain-project');
   assert.match(none.stderr, /shows no sign of a cluster, so these rules report `info`.*\n.* {2}pubsub-pool-size-varies\n/s);
   assert.match(none.stderr, /Signs of a cluster are:\n.*libcluster.*`Node\.connect\/1`.*`-name` in `vm\.args`/s);
-  const library = await check(directory(t, { 'mix.exs': packaged, 'lib/leader.ex': varying }), '--explain-project');
+  const library = await check(directory(t, { 'mix.exs': packageMixFile, 'lib/leader.ex': varyingPoolSource }), '--explain-project');
   assert.match(library.stderr, /is a package that others may run.*\n {2}mix\.exs:4:\d+: `package`/);
-  const lone = await check(directory(t, { 'leader.ex': varying }), '--explain-project');
+  const lone = await check(directory(t, { 'leader.ex': varyingPoolSource }), '--explain-project');
   assert.match(lone.stderr, /1 file outside any Mix project/);
 });
 

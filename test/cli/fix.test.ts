@@ -5,35 +5,35 @@ import path from 'node:path';
 import test from 'node:test';
 import { check } from '../../cli/src/commands/check';
 import { writeFixed } from '../../cli/src/files/write-fixed';
-import { clean, directory, elapsed, elapsedFixed, fixture, inProcess, netsplit, read, write } from './netsplit';
+import { cleanSource, directory, elapsedSource, fixedElapsedSource, fixture, inProcess, netsplit, read, write } from './netsplit';
 import { nobody } from './unprivileged';
 
 /** A finding whose fix is unsafe, and one whose fix is safe. */
-const both = `# netsplit:disable-next-line clock-wall-elapsed -- mistyped
-${elapsed}`;
+const safeAndUnsafeSource = `# netsplit:disable-next-line clock-wall-elapsed -- mistyped
+${elapsedSource}`;
 
 test('--fix applies safe fixes and reports what remains', async (t) => {
-  const cwd = directory(t, { 'a.ex': both, 'clean.ex': clean });
+  const cwd = directory(t, { 'a.ex': safeAndUnsafeSource, 'clean.ex': cleanSource });
   const { status, stdout, stderr } = await netsplit(['check', '--fix'], { cwd });
   assert.equal(status, 1);
   assert.match(stdout, /^a\.ex:1:12: warning\[unused-suppression\] [^\n]*\n$/);
   assert.match(stderr, /^netsplit: fixed 1 finding in 1 file\.$/m);
-  assert.equal(read(cwd, 'a.ex'), both.replace(elapsed, elapsedFixed));
+  assert.equal(read(cwd, 'a.ex'), safeAndUnsafeSource.replace(elapsedSource, fixedElapsedSource));
   const again = await netsplit(['check', '--fix'], { cwd });
   assert.doesNotMatch(again.stderr, /fixed/);
   assert.match(again.stderr, /^netsplit: no fix to apply, so no file was changed\.$/m);
   assert.doesNotMatch(stderr, /no fix to apply/);
-  assert.equal((await netsplit(['check', '--fix'], { cwd: directory(t, { 'a.ex': elapsed }) })).status, 0);
+  assert.equal((await netsplit(['check', '--fix'], { cwd: directory(t, { 'a.ex': elapsedSource }) })).status, 0);
 });
 
 test('--unsafe-fixes applies safe and unsafe fixes repeatedly, until nothing changes', async (t) => {
   // Once its spelling is fixed, the directive suppresses the finding below it, which then needs no fix.
   const cwd = directory(t, {
-    'a.ex': `${elapsed}\n${both.replace('Elapsed', 'Other').replace('    Time', '    # netsplit:disable-next-line clock-wall-elapsed -- why\n    Time')}`,
+    'a.ex': `${elapsedSource}\n${safeAndUnsafeSource.replace('Elapsed', 'Other').replace('    Time', '    # netsplit:disable-next-line clock-wall-elapsed -- why\n    Time')}`,
   });
   const { stderr } = await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd });
   const text = read(cwd, 'a.ex');
-  assert.ok(text.startsWith(elapsedFixed), text);
+  assert.ok(text.startsWith(fixedElapsedSource), text);
   assert.doesNotMatch(text, /disable-next-line/);
   assert.match(stderr, /^netsplit: fixed \d+ findings in 1 file\.$/m);
   assert.equal((await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd })).status, 0);
@@ -41,29 +41,29 @@ test('--unsafe-fixes applies safe and unsafe fixes repeatedly, until nothing cha
 
 test('fixes keep the byte order mark, line ends, mode and links', async (t) => {
   const cwd = directory(t, {
-    'bom.ex': `\uFEFF${elapsed}`,
-    'crlf.ex': elapsed.replaceAll('\n', '\r\n'),
-    'run.ex': `#!/usr/bin/env elixir\n${elapsed}`,
-    'real/a.ex': elapsed,
+    'bom.ex': `\uFEFF${elapsedSource}`,
+    'crlf.ex': elapsedSource.replaceAll('\n', '\r\n'),
+    'run.ex': `#!/usr/bin/env elixir\n${elapsedSource}`,
+    'real/a.ex': elapsedSource,
   });
   chmodSync(path.join(cwd, 'run.ex'), 0o750);
   symlinkSync('real/a.ex', path.join(cwd, 'link.ex'));
   const { status } = await netsplit(['check', '--fix'], { cwd });
   assert.equal(status, 0);
-  assert.equal(read(cwd, 'bom.ex'), `\uFEFF${elapsedFixed}`);
-  assert.equal(read(cwd, 'crlf.ex'), elapsedFixed.replaceAll('\n', '\r\n'));
-  assert.equal(read(cwd, 'run.ex'), `#!/usr/bin/env elixir\n${elapsedFixed}`);
+  assert.equal(read(cwd, 'bom.ex'), `\uFEFF${fixedElapsedSource}`);
+  assert.equal(read(cwd, 'crlf.ex'), fixedElapsedSource.replaceAll('\n', '\r\n'));
+  assert.equal(read(cwd, 'run.ex'), `#!/usr/bin/env elixir\n${fixedElapsedSource}`);
   assert.equal(statSync(path.join(cwd, 'run.ex')).mode & 0o777, 0o750);
-  assert.equal(read(cwd, 'real/a.ex'), elapsedFixed);
-  write(cwd, { 'real/a.ex': elapsed });
+  assert.equal(read(cwd, 'real/a.ex'), fixedElapsedSource);
+  write(cwd, { 'real/a.ex': elapsedSource });
   assert.equal((await netsplit(['check', '--fix', 'link.ex'], { cwd })).status, 0);
   assert.ok(lstatSync(path.join(cwd, 'link.ex')).isSymbolicLink());
-  assert.equal(read(cwd, 'real/a.ex'), elapsedFixed);
+  assert.equal(read(cwd, 'real/a.ex'), fixedElapsedSource);
   assert.deepEqual(readdirSync(cwd).sort(), ['.git', 'bom.ex', 'crlf.ex', 'link.ex', 'real', 'run.ex']);
 });
 
 test('--fix reports an unwritable file with status 2, and fixes the others', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource, 'b.ex': elapsedSource });
   chmodSync(cwd, 0o777);
   chmodSync(path.join(cwd, 'a.ex'), 0o444);
   chmodSync(path.join(cwd, 'b.ex'), 0o666);
@@ -72,15 +72,15 @@ test('--fix reports an unwritable file with status 2, and fixes the others', asy
   assert.match(stdout, /^a\.ex:5:5: warning\[clock-wall-elapsed\][^\n]*\n$/);
   assert.match(stderr, /^netsplit: 1 warning in 2 files\.$/m);
   assert.match(stderr, /^netsplit: a\.ex: cannot be written: permission denied; not fixed$/m);
-  assert.equal(read(cwd, 'a.ex'), elapsed);
-  assert.equal(read(cwd, 'b.ex'), elapsedFixed);
+  assert.equal(read(cwd, 'a.ex'), elapsedSource);
+  assert.equal(read(cwd, 'b.ex'), fixedElapsedSource);
 });
 
 test('writeFixed does not overwrite a file that changed after linting', (t) => {
-  const changed = `# Somebody else was here.\n${elapsed}`;
+  const changed = `# Somebody else was here.\n${elapsedSource}`;
   const cwd = directory(t, { 'a.ex': changed });
   assert.throws(
-    () => writeFixed(path.join(cwd, 'a.ex'), elapsed, elapsedFixed, undefined, cwd),
+    () => writeFixed(path.join(cwd, 'a.ex'), elapsedSource, fixedElapsedSource, undefined, cwd),
     /has changed since it was linted; not fixed/,
   );
   assert.equal(read(cwd, 'a.ex'), changed);
@@ -88,7 +88,11 @@ test('writeFixed does not overwrite a file that changed after linting', (t) => {
 
 test('--diff shows what --fix would change, as a patch that applies, and writes nothing', async (t) => {
   const cwd = fixture(t, 'shop');
-  write(cwd, { 'lib/bom.ex': `\uFEFF${elapsed}`, 'lib/crlf.ex': elapsed.replaceAll('\n', '\r\n'), 'lib/no end.ex': elapsed.trimEnd() });
+  write(cwd, {
+    'lib/bom.ex': `\uFEFF${elapsedSource}`,
+    'lib/crlf.ex': elapsedSource.replaceAll('\n', '\r\n'),
+    'lib/no end.ex': elapsedSource.trimEnd(),
+  });
   const before = contents(cwd);
   const { status, stdout, stderr } = await netsplit(['check', '--diff'], { cwd });
   assert.equal(status, 1);
@@ -105,18 +109,18 @@ test('--diff shows what --fix would change, as a patch that applies, and writes 
 });
 
 test('--diff --unsafe-fixes shows unsafe fixes too', async (t) => {
-  const cwd = directory(t, { 'a.ex': both });
+  const cwd = directory(t, { 'a.ex': safeAndUnsafeSource });
   assert.doesNotMatch((await netsplit(['check', '--diff'], { cwd })).stdout, /^-#/m);
   const { stdout } = await netsplit(['check', '--diff', '--unsafe-fixes'], { cwd });
   // Once its spelling is fixed, the directive suppresses nothing, and so is removed.
   assert.match(stdout, /^-# netsplit:disable-next-line clock-wall-elapsed -- mistyped$/m);
-  assert.equal(read(cwd, 'a.ex'), both);
+  assert.equal(read(cwd, 'a.ex'), safeAndUnsafeSource);
 });
 
 test('--diff works for standard input', async (t) => {
   const { status, stdout } = await netsplit(['check', '--diff', '--stdin-filename', 'lib/a.ex', '-'], {
     cwd: directory(t, {}),
-    input: elapsed,
+    input: elapsedSource,
   });
   assert.equal(status, 1);
   assert.match(stdout, /^--- a\/lib\/a\.ex$/m);
@@ -136,7 +140,7 @@ function contents(root: string): Readonly<Record<string, string>> {
 }
 
 test('--fix and --diff say when they leave out unsafe fixes', async (t) => {
-  const cwd = directory(t, { 'a.ex': both });
+  const cwd = directory(t, { 'a.ex': safeAndUnsafeSource });
   const run = (...args: string[]) => inProcess(check, args, cwd);
   assert.doesNotMatch((await run('--diff', '--unsafe-fixes')).stderr, /need review/);
   for (const flag of ['--diff', '--fix'])

@@ -7,11 +7,11 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { XMLParser, XMLValidator } from 'fast-xml-parser';
 import { rules } from '../../core/rules/index';
-import { bundle, directory, elapsed, elapsedFixed, fixture, fixtures, netsplit, read } from './netsplit';
+import { bundle, directory, elapsedSource, fixedElapsedSource, fixture, fixtures, netsplit, read } from './netsplit';
 import { validSarif } from './sarif';
 
-const controlStart = '\u001B';
-const yellow = `${controlStart}[33m`;
+const escapeCharacter = '\u001B';
+const yellow = `${escapeCharacter}[33m`;
 
 test('pretty: shows code with carets, related locations, fixes and a summary', async (t) => {
   const { status, stdout, stderr } = await netsplit(['check', '--format', 'pretty'], { cwd: fixture(t, 'shop') });
@@ -23,7 +23,7 @@ test('pretty: shows code with carets, related locations, fixes and a summary', a
 test('pretty: info and hints take one line without --verbose or a named file, and the most severe findings come last', async (t) => {
   const levels = { 'a.ex': 'error', 'b.ex': 'info', 'c.ex': 'warning', 'd.ex': 'hint', 'e.ex': 'info' };
   const overrides = Object.entries(levels).map(([file, level]) => ({ files: [file], rules: { 'clock-wall-elapsed': level } }));
-  const sources = Object.fromEntries(Object.keys(levels).map((file) => [file, elapsed]));
+  const sources = Object.fromEntries(Object.keys(levels).map((file) => [file, elapsedSource]));
   const cwd = directory(t, { ...sources, '.netsplit.json': JSON.stringify({ overrides }) });
   const check = async (format: string, ...args: string[]) => (await netsplit(['check', '--format', format, ...args], { cwd })).stdout;
   const inFull = (text: string) => [...new Set(text.match(/(?<=--> )\w\.ex/g))];
@@ -54,7 +54,7 @@ function assertSnapshot(name: string, text: string): void {
 
 test('pretty: carets line up after wide characters and tabs', async (t) => {
   const line = '\t{"購物 🛒 é", Time.diff(Time.utc_now(), start)}';
-  const cwd = directory(t, { 'a.ex': elapsed.replace('    Time.diff(Time.utc_now(), start)', line) });
+  const cwd = directory(t, { 'a.ex': elapsedSource.replace('    Time.diff(Time.utc_now(), start)', line) });
   const { stdout } = await netsplit(['check', '--format', 'pretty'], { cwd });
   const lines = stdout.split('\n');
   const at = lines.findIndex((each) => each.startsWith('5 |'));
@@ -69,9 +69,12 @@ test('pretty: carets line up after wide characters and tabs', async (t) => {
 test('pretty: long lines and ranges are truncated, and control characters are made visible', async (t) => {
   const filler = 'x'.repeat(300);
   const cwd = directory(t, {
-    'long.ex': elapsed.replace('    Time.diff(Time.utc_now(), start)', `    {"${filler}", Time.diff(Time.utc_now(), start), "${filler}"}`),
-    'tall.ex': elapsed.replace('utc_now(), start', `utc_now(),${'\n'.repeat(8)}      start`),
-    'escape.ex': elapsed.replace('    Time.diff(Time.utc_now(), start)', '    {"\u001B[2J\u202E", Time.diff(Time.utc_now(), start)}'),
+    'long.ex': elapsedSource.replace(
+      '    Time.diff(Time.utc_now(), start)',
+      `    {"${filler}", Time.diff(Time.utc_now(), start), "${filler}"}`,
+    ),
+    'tall.ex': elapsedSource.replace('utc_now(), start', `utc_now(),${'\n'.repeat(8)}      start`),
+    'escape.ex': elapsedSource.replace('    Time.diff(Time.utc_now(), start)', '    {"\u001B[2J\u202E", Time.diff(Time.utc_now(), start)}'),
   });
   const { stdout } = await netsplit(['check', '--format', 'pretty'], { cwd });
   const widest = Math.max(
@@ -83,15 +86,15 @@ test('pretty: long lines and ranges are truncated, and control characters are ma
   assert.ok(widest < 160, `${widest}`);
   assert.match(stdout, /…x+", Time\.diff\(Time\.utc_now\(\), start\), "x+…/);
   assert.match(stdout, /^ {3}:$/m);
-  assert.ok(!stdout.includes(controlStart) && !stdout.includes('\u202E'));
+  assert.ok(!stdout.includes(escapeCharacter) && !stdout.includes('\u202E'));
   assert.match(stdout, /␛\[2J/);
 });
 
 test('colours: off in a pipe, enabled by FORCE_COLOR, and overridden by NO_COLOR', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   const args = ['check', '--format', 'pretty'];
   const plain = await netsplit(args, { cwd });
-  assert.ok(!plain.stdout.includes(controlStart));
+  assert.ok(!plain.stdout.includes(escapeCharacter));
   assert.equal((await netsplit(args, { cwd, env: { CI: 'true' } })).stdout, plain.stdout);
   const coloured = await netsplit(args, { cwd, env: { FORCE_COLOR: '1' } });
   assert.ok(coloured.stdout.includes(yellow));
@@ -102,7 +105,7 @@ test('colours: off in a pipe, enabled by FORCE_COLOR, and overridden by NO_COLOR
 });
 
 test('on a terminal the report is pretty and coloured', { skip: !existsSync('/usr/bin/script') }, async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   const { NO_COLOR: _, FORCE_COLOR: __, ...env } = process.env;
   const command = `'${process.execPath}' '${bundle}' check --fail-on never`;
   const shown = execFileSync('/usr/bin/script', ['-qec', command, '/dev/null'], { cwd, env: { ...env, TERM: 'xterm' }, encoding: 'utf8' });
@@ -120,7 +123,7 @@ test('concise: one line for each finding', async (t) => {
 });
 
 test('json: has exactly the documented fields', async (t) => {
-  const cwd = directory(t, { 'lib/a.ex': elapsed });
+  const cwd = directory(t, { 'lib/a.ex': elapsedSource });
   const { stdout } = await netsplit(['check', '--format', 'json'], { cwd });
   const { durationMs, ...summary } = JSON.parse(stdout).summary;
   assert.ok(Number.isInteger(durationMs) && durationMs >= 0);
@@ -141,7 +144,7 @@ test('json: has exactly the documented fields', async (t) => {
   assert.deepEqual(Object.keys(fix), ['title', 'class', 'safety', 'edits']);
   assert.equal(fix.safety, 'safe');
   for (const edit of fix.edits) assert.deepEqual(Object.keys(edit), ['path', 'range', 'newText']);
-  assert.equal(applied(elapsed, fix.edits), elapsedFixed);
+  assert.equal(applyJsonEdits(elapsedSource, fix.edits), fixedElapsedSource);
   assert.deepEqual(new URL(help).protocol, 'file:');
   assert.equal(fileURLToPath(help), path.resolve('docs/rules/clock-wall-elapsed.md'));
   assert.deepEqual(Object.keys(JSON.parse(stdout)), ['version', 'findings', 'summary']);
@@ -156,7 +159,7 @@ interface JsonEdit {
 }
 
 /** Applies edits by lines and columns, as a reader of the JSON would. */
-function applied(text: string, edits: readonly JsonEdit[]): string {
+function applyJsonEdits(text: string, edits: readonly JsonEdit[]): string {
   const before = (line: number) => text.split('\n').slice(0, line - 1);
   const offset = ({ line, column }: { line: number; column: number }) =>
     before(line).join('\n').length + Math.min(line - 1, 1) + column - 1;
@@ -238,7 +241,7 @@ test('sarif: valid, with rules, related places, fixes and suppressions', async (
 });
 
 test('sarif: skipped files become notifications, and `suppressions` is omitted if there are none', async (t) => {
-  const cwd = directory(t, { 'a b.ex': elapsed, 'ü.ex': Buffer.from([0]) });
+  const cwd = directory(t, { 'a b.ex': elapsedSource, 'ü.ex': Buffer.from([0]) });
   const { stdout } = await netsplit(['check', '--format', 'sarif'], { cwd });
   const [run] = validSarif(stdout).runs;
   assert.equal(run.results[0].locations[0].physicalLocation.artifactLocation.uri, 'a%20b.ex');
@@ -250,7 +253,7 @@ test('sarif: skipped files become notifications, and `suppressions` is omitted i
 });
 
 test('github: prints annotations with delimiters escaped', async (t) => {
-  const cwd = directory(t, { 'a,b:c%.ex': elapsed });
+  const cwd = directory(t, { 'a,b:c%.ex': elapsedSource });
   const { stdout } = await netsplit(['check', '--format', 'github'], { cwd });
   const [line, end] = stdout.split('\n');
   assert.equal(end, '');
@@ -261,7 +264,7 @@ test('github: prints annotations with delimiters escaped', async (t) => {
 test('gitlab: code quality with fingerprints that survive moved lines', async (t) => {
   const entries = async (files: Readonly<Record<string, string>>) =>
     JSON.parse((await netsplit(['check', '--format', 'gitlab'], { cwd: directory(t, files) })).stdout);
-  const twice = `${elapsed}\n${elapsed.replace('Elapsed', 'Again')}`;
+  const twice = `${elapsedSource}\n${elapsedSource.replace('Elapsed', 'Again')}`;
   const before = await entries({ 'a.ex': twice });
   const after = await entries({ 'a.ex': `# One line more.\n${twice}` });
   assert.equal(before.length, 2);
@@ -284,7 +287,10 @@ test('gitlab: code quality with fingerprints that survive moved lines', async (t
 });
 
 test('junit: well-formed, a failed case for each rule of a file, a passed one without findings', async (t) => {
-  const cwd = directory(t, { 'it\'s <a> & "b".ex': elapsed, 'lib/c.ex': `${elapsed}${elapsed.replace('Elapsed', 'Again')}` });
+  const cwd = directory(t, {
+    'it\'s <a> & "b".ex': elapsedSource,
+    'lib/c.ex': `${elapsedSource}${elapsedSource.replace('Elapsed', 'Again')}`,
+  });
   const { stdout } = await netsplit(['check', '--format', 'junit'], { cwd });
   assert.equal(XMLValidator.validate(stdout), true);
   const parser = new XMLParser({ ignoreAttributes: false, attributeNamePrefix: '', isArray: (name) => name === 'testcase' });
@@ -303,14 +309,14 @@ test('junit: well-formed, a failed case for each rule of a file, a passed one wi
 });
 
 test('markdown: prints a table and a summary', async (t) => {
-  const cwd = directory(t, { 'a|b.ex': elapsed });
+  const cwd = directory(t, { 'a|b.ex': elapsedSource });
   const { stdout } = await netsplit(['check', '--format', 'markdown'], { cwd });
   assert.match(stdout, /^\| warning \| `a\\\|b\.ex:5:5` \| `clock-wall-elapsed` \| .+ \|$/m);
   assert.match(stdout, /^1 warning in 1 file\. `--fix` fixes 1\. Apply one with `--apply-suggestion PATH:LINE`\.$/m);
 });
 
 test('--output-file writes further reports, without colours', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   const args = ['check', '--output-file', 'sarif:out.sarif', '--output-file', 'pretty:out.txt', '--output-file', 'json:out:2.json'];
   const { status, stdout } = await netsplit(args, { cwd, env: { FORCE_COLOR: '1' } });
   assert.equal(status, 1);

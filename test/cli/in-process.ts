@@ -12,7 +12,7 @@ export interface Outcome {
   readonly stderr: string;
 }
 
-export interface Call extends Pick<Host, 'cwd' | 'env'> {
+export interface CallOptions extends Pick<Host, 'cwd' | 'env'> {
   readonly input?: string | Buffer;
   readonly isTTY?: boolean;
   /** Formats a `host.note()` message for standard error. Defaults to the real CLI's format. */
@@ -20,7 +20,7 @@ export interface Call extends Pick<Host, 'cwd' | 'env'> {
 }
 
 /** Runs a command, and returns its exit status and output. Internal errors are rethrown, so that their stack is visible. */
-export async function call(run: Command['run'], args: readonly string[], options: Call): Promise<Outcome> {
+export async function call(run: Command['run'], args: readonly string[], options: CallOptions): Promise<Outcome> {
   const { cwd, env, input = '', isTTY = false } = options;
   const out = { stdout: '', stderr: '' };
   const stream = (name: keyof typeof out) => ({ isTTY, write: (text: string) => (out[name] += text) });

@@ -5,17 +5,17 @@ import path from 'node:path';
 import test from 'node:test';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { createThreads } from '../../cli/src/lint/parser-threads';
-import { type Batch, done, type Result } from '../../cli/src/lint/thread-protocol';
-import { noSources } from '../../core/analysis/sources/project-sources';
+import { type Batch, stateDone, type WorkerResult } from '../../cli/src/lint/thread-protocol';
+import { emptySources } from '../../core/analysis/sources/project-sources';
 import { summarise } from '../../core/analysis/summaries/summary';
 import { createExtractor } from '../../core/elixir/extract';
 import { loadParser } from '../../core/elixir/parser';
-import { asProcess, directory, elapsed, mix, netsplit, write } from './netsplit';
+import { asProcess, directory, elapsedSource, mix, netsplit, write } from './netsplit';
 
-const timeless = (json: string): string => json.replace(/"durationMs": \d+/, '"durationMs": 0');
+const withZeroDuration = (json: string): string => json.replace(/"durationMs": \d+/, '"durationMs": 0');
 
 test('the report and the notes are the same for every number of threads', async (t) => {
-  const cwd = directory(t, { 'lone/a.ex': elapsed, 'lone/binary.ex': 'a\0b', 'other/mix.exs': mix, 'other/lib/a.ex': elapsed });
+  const cwd = directory(t, { 'lone/a.ex': elapsedSource, 'lone/binary.ex': 'a\0b', 'other/mix.exs': mix, 'other/lib/a.ex': elapsedSource });
   for (const example of ['inventory', 'inventory-fixed'])
     cpSync(path.resolve('examples', example), path.join(cwd, example), { recursive: true });
   write(cwd, { 'other/.netsplit.json': '{ "rules": { "clock-wall-elapsed": "hint" } }' });
@@ -28,7 +28,7 @@ test('the report and the notes are the same for every number of threads', async 
   assert.ok(report.findings.length > 30);
   for (const jobs of ['2', '9']) {
     const together = await asProcess([...args, '--jobs', jobs], { cwd });
-    assert.equal(timeless(together.stdout), timeless(alone.stdout), jobs);
+    assert.equal(withZeroDuration(together.stdout), withZeroDuration(alone.stdout), jobs);
     assert.deepEqual([together.status, together.stderr], [alone.status, alone.stderr], jobs);
   }
 });
@@ -45,16 +45,16 @@ const program = path.resolve('dist/parser-thread.js');
 test('the parser thread produces the same trees as the main thread, returns summaries, and exits', async () => {
   const { port1, port2 } = new MessageChannel();
   const states = () => new Int32Array(new SharedArrayBuffer(12));
-  const files = [web('Shop.Repo'), page, { path: 'lib/a.ex', text: elapsed }];
-  const workerData: Batch = { files, parsing: states().fill(done, 0, 1), summarising: states(), port: port2 };
+  const files = [web('Shop.Repo'), page, { path: 'lib/a.ex', text: elapsedSource }];
+  const workerData: Batch = { files, parsing: states().fill(stateDone, 0, 1), summarising: states(), port: port2 };
   const worker = new Worker(program, { workerData, transferList: [port2], execArgv: [] });
-  const results: Result[] = [];
+  const results: WorkerResult[] = [];
   port1.on('message', (result) => results.push(result)).postMessage([0, 1]);
   assert.deepEqual((await Promise.all([once(worker, 'exit'), once(port1, 'close')]))[0], [0]);
   const { pack } = await loadParser();
   assert.deepEqual(
     results.map((result) => ('tree' in result ? result : result.index)),
-    [{ index: 1, tree: pack(page.text) }, { index: 2, tree: pack(elapsed) }, 1],
+    [{ index: 1, tree: pack(page.text) }, { index: 2, tree: pack(elapsedSource) }, 1],
   );
 });
 
@@ -79,17 +79,17 @@ test("a worker's summary is reused only if each `use` expands the same way on th
       lowered.push(source[0]);
       return extract(...source);
     };
-    const sources = noSources(counting, undefined, threads).with(texts);
+    const sources = emptySources(counting, undefined, threads).with(texts);
     const summary = sources.at(page.path)?.derived(summarise);
     assert.equal(summary?.functions[0]?.steps[0]?.calls, `${alias}.get`);
-    assert.deepEqual(summary, noSources(extract).with(texts).at(page.path)?.derived(summarise));
+    assert.deepEqual(summary, emptySources(extract).with(texts).at(page.path)?.derived(summarise));
     assert.equal(lowered.includes(page.path), !isTaken);
     assert.deepEqual(sources.macros.uses(), [['Web', undefined]], 'the cache has to know of the `use`');
   }
 });
 
 test('--jobs rejects an invalid thread count', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   for (const jobs of ['0', '1.5', 'all', '99999']) {
     const { status, stdout, stderr } = await netsplit(['check', '--jobs', jobs], { cwd });
     assert.deepEqual([status, stdout], [2, ''], jobs);

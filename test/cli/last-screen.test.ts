@@ -10,24 +10,24 @@ const quorum = (name: string) =>
 const sources = Object.fromEntries(['A', 'B', 'C', 'D'].map((name) => [`shop/lib/${name}.ex`, quorum(name)]));
 const project = { ...sources, 'shop/mix.exs': mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}]') };
 
-const shown = async (command: string, cwd: string, isTTY = true) =>
+const stdoutOf = async (command: string, cwd: string, isTTY = true) =>
   (await call(dispatch, command.split(' '), { cwd, isTTY, env: { NO_COLOR: '1', NETSPLIT_UNDER_MIX: '1' } })).stdout;
 
 test('a long check report ends with where to start, and suggests review only in a project', async (t) => {
   const cwd = directory(t, project);
-  assert.match(await shown('check --no-cache', cwd), / at shop\/lib\/A\.ex:3: Quorum.*\nStart with `mix netsplit review shop`.*\n$/);
-  assert.match(await shown('check --no-cache', directory(t, sources)), /\nStart at shop\/lib\/A\.ex:3: Quorum.*\n$/);
-  assert.doesNotMatch(await shown('check --no-cache shop/lib/A.ex', cwd), /^Start/m);
-  assert.doesNotMatch(await shown('check --no-cache --format pretty', cwd, false), /^Start/m);
+  assert.match(await stdoutOf('check --no-cache', cwd), / at shop\/lib\/A\.ex:3: Quorum.*\nStart with `mix netsplit review shop`.*\n$/);
+  assert.match(await stdoutOf('check --no-cache', directory(t, sources)), /\nStart at shop\/lib\/A\.ex:3: Quorum.*\n$/);
+  assert.doesNotMatch(await stdoutOf('check --no-cache shop/lib/A.ex', cwd), /^Start/m);
+  assert.doesNotMatch(await stdoutOf('check --no-cache --format pretty', cwd, false), /^Start/m);
 });
 
 test('a review ends with its verdict in a terminal, and begins with it in a pipe', async (t) => {
   const cwd = directory(t, project);
   assert.match(
-    await shown('review shop', cwd),
+    await stdoutOf('review shop', cwd),
     /`mix netsplit review --evidence`\.\n\n## Verdict\n\nSplit brain.*\n\n## Do first\n\n1\. Quorum[^#]*$/,
   );
-  assert.match(await shown('review shop', cwd, false), /^# .*\n\n\*\*Split brain[\s\S]*`netsplit review --evidence`\.\n$/);
+  assert.match(await stdoutOf('review shop', cwd, false), /^# .*\n\n\*\*Split brain[\s\S]*`netsplit review --evidence`\.\n$/);
 });
 
 test('doctor ends with the top cause and its advice, or notes that several causes are tied', async (t) => {
@@ -35,6 +35,6 @@ test('doctor ends with the top cause and its advice, or notes that several cause
     'a.log': '** System NOT running to use fully qualified hostnames **\n** Hostname 10.0.1.5 is illegal **',
     'b.log': '** Node a@b not responding **',
   });
-  assert.match(await shown('doctor a.log', cwd), /\. Top cause: A node with a short name dials long names\. Export .*\n$/);
-  assert.match(await shown('doctor b.log', cwd), /\. Several causes fit; confirm this one first: .*\n$/);
+  assert.match(await stdoutOf('doctor a.log', cwd), /\. Top cause: A node with a short name dials long names\. Export .*\n$/);
+  assert.match(await stdoutOf('doctor b.log', cwd), /\. Several causes fit; confirm this one first: .*\n$/);
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import test from 'node:test';
-import { bundle, clean, directory, mix, netsplit } from './netsplit';
+import { bundle, cleanSource, directory, mix, netsplit } from './netsplit';
 
 const skip = !existsSync('/dev/full');
 const shell = (script: string, cwd: string) =>
@@ -16,7 +16,7 @@ test('endless standard input is read only to the limit', { skip }, (t) => {
 });
 
 test('a failed or partial write to stdout exits with 2', { skip }, (t) => {
-  const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': clean });
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': cleanSource });
   for (const script of ['"$0" "$1" check --no-cache --format sarif > /dev/full', 'ulimit -f 1; "$0" "$1" rules --format json > out']) {
     const { status, stderr } = shell(script, cwd);
     assert.equal(status, 2, stderr);
@@ -40,6 +40,6 @@ for (const [what, name, text, message] of [
   });
 
 test('a configuration wrapped in a Markdown code fence gets a specific error', async (t) => {
-  const { stderr } = await netsplit(['check'], { cwd: directory(t, { '.netsplit.json': '```json\n{}\n```\n', 'a.ex': clean }) });
+  const { stderr } = await netsplit(['check'], { cwd: directory(t, { '.netsplit.json': '```json\n{}\n```\n', 'a.ex': cleanSource }) });
   assert.match(stderr, /\.netsplit\.json:1:1.*Markdown code fence/);
 });

@@ -1,7 +1,7 @@
 /** Livebook notebooks. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { directory, elapsed, elapsedFixed, mix, netsplit, read, repository, write } from './netsplit';
+import { directory, elapsedSource, fixedElapsedSource, mix, netsplit, read, repository, write } from './netsplit';
 
 const cell = (code: string, fence = '```', language = 'elixir') => `${fence}${language}\n${code}${fence}\n\n`;
 const places = (stdout: string) => stdout.match(/^\S+ \w+\[[\w-]+\]/gm) ?? [];
@@ -10,25 +10,25 @@ test('only executable Elixir cells are checked and fixed, with LF or CRLF', asyn
   const notebook = (code: string) =>
     [
       `# Café 😀 "\n\n${cell(code)}`,
-      `<!-- livebook:{"output":true} -->\n\n${cell(elapsed)}`,
-      `<!-- livebook:{"force_markdown":true} -->\n\n${cell(elapsed)}`,
-      cell(elapsed, '```', 'erlang'),
-      cell(cell(elapsed), '````', 'markdown'),
-      `<!--\n${cell(elapsed)}-->\n\n`,
-      `* An item\n\n${cell(elapsed).replace(/^(?=.)/gm, '  ')}`,
+      `<!-- livebook:{"output":true} -->\n\n${cell(elapsedSource)}`,
+      `<!-- livebook:{"force_markdown":true} -->\n\n${cell(elapsedSource)}`,
+      cell(elapsedSource, '```', 'erlang'),
+      cell(cell(elapsedSource), '````', 'markdown'),
+      `<!--\n${cell(elapsedSource)}-->\n\n`,
+      `* An item\n\n${cell(elapsedSource).replace(/^(?=.)/gm, '  ')}`,
     ].join('');
   for (const end of ['\n', '\r\n']) {
-    const cwd = directory(t, { 'mix.exs': mix, 'priv/a.livemd': notebook(elapsed).replaceAll('\n', end) });
+    const cwd = directory(t, { 'mix.exs': mix, 'priv/a.livemd': notebook(elapsedSource).replaceAll('\n', end) });
     const { stdout, stderr } = await netsplit(['check'], { cwd });
     assert.deepEqual(places(stdout), ['priv/a.livemd:8:5: warning[clock-wall-elapsed]']);
     assert.equal(stderr, 'netsplit: 1 warning in 2 files.\n');
     await netsplit(['check', '--fix'], { cwd });
-    assert.equal(read(cwd, 'priv/a.livemd'), notebook(elapsedFixed).replaceAll('\n', end));
+    assert.equal(read(cwd, 'priv/a.livemd'), notebook(fixedElapsedSource).replaceAll('\n', end));
   }
 });
 
 test('notebooks support aliases across cells, nested code fences and disable comments', async (t) => {
-  const aliased = elapsed.replaceAll('Time.', 'T.');
+  const aliased = elapsedSource.replaceAll('Time.', 'T.');
   const suppressed = aliased.replace('    T.diff', '    # netsplit:disable-for-next-line clock-wall-elapsed -- for a log\n$&');
   const cwd = directory(t, {
     'a.livemd': cell('alias Time, as: T\n') + cell(`_ = """\n\`\`\`\n"""\n${aliased}`, '````') + cell(suppressed),
@@ -45,7 +45,7 @@ test('a syntax error in a cell is reported at its notebook line', async (t) => {
 
 test('--changed-since reports what is new in a notebook', async (t) => {
   const cwd = repository(t, { 'a.livemd': '# A\n' });
-  write(cwd, { 'a.livemd': cell(elapsed) });
+  write(cwd, { 'a.livemd': cell(elapsedSource) });
   assert.equal(places((await netsplit(['check', '--changed-since', 'main'], { cwd })).stdout).length, 1);
 });
 

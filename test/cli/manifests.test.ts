@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
-import { clean, directory, mix, netsplit, read, write } from './netsplit';
+import { cleanSource, directory, mix, netsplit, read, write } from './netsplit';
 
 const vmArgs = `## Name and secret of the cluster
 -name shop@shop.internal
@@ -10,7 +10,7 @@ const vmArgs = `## Name and secret of the cluster
 +K true
 `;
 
-const stateful = `apiVersion: apps/v1
+const statefulSetYaml = `apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: app
@@ -26,7 +26,7 @@ spec:
               value: "größer😀-geheim" # kept here
 `;
 
-const written = stateful.replace('größer😀-geheim', 'pYSQXPnK7mk');
+const statefulSetWithCookie = statefulSetYaml.replace('größer😀-geheim', 'pYSQXPnK7mk');
 
 const image = `FROM elixir:1.17-slim
 # How nodes talk
@@ -34,7 +34,7 @@ ENV ERL_AFLAGS="-kernel prevent_overlapping_partitions false" \\
     RELEASE_COOKIE=pYSQXPnK7mk
 `;
 
-const files = { 'mix.exs': mix, 'lib/a.ex': clean };
+const files = { 'mix.exs': mix, 'lib/a.ex': cleanSource };
 
 async function check(cwd: string, ...args: readonly string[]): Promise<readonly string[]> {
   const { stdout, stderr } = await netsplit(['check', '--format', 'concise', ...args], { cwd });
@@ -46,7 +46,7 @@ test('findings in manifests have exact positions, and are sorted together with E
   const cwd = directory(t, {
     ...files,
     'rel/vm.args.eex': vmArgs,
-    'deploy/app.yaml': written,
+    'deploy/app.yaml': statefulSetWithCookie,
     Dockerfile: image,
     'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=name\nexport RELEASE_COOKIE="pYSQXPnK7mk"\n',
     'fly.toml': 'app = "app"\n\n[env]\n  RELEASE_COOKIE = "pYSQXPnK7mk"\n',
@@ -64,7 +64,7 @@ test('findings in manifests have exact positions, and are sorted together with E
     'rel/vm.args.eex:3:12: info[cluster-secrets]',
   ];
   assert.deepEqual(await check(cwd), found);
-  write(cwd, { 'deploy/app.yaml': written.replaceAll('\n', '\r\n'), 'rel/vm.args.eex': vmArgs.replaceAll('\n', '\r\n') });
+  write(cwd, { 'deploy/app.yaml': statefulSetWithCookie.replaceAll('\n', '\r\n'), 'rel/vm.args.eex': vmArgs.replaceAll('\n', '\r\n') });
   assert.deepEqual(await check(cwd), found, 'with CRLF');
   assert.deepEqual(await check(cwd, 'deploy'), found.slice(2, 3));
   assert.deepEqual(await check(cwd, 'rel/vm.args.eex'), found.slice(-1));
@@ -78,14 +78,14 @@ test('findings in manifests have exact positions, and are sorted together with E
 test('manifests that are correct, malformed, test fixtures or outside a project have no findings', async (t) => {
   const cwd = directory(t, {
     'shop/mix.exs': mix,
-    'shop/lib/a.ex': clean,
-    'shop/deploy/app.yaml': stateful.replace(
+    'shop/lib/a.ex': cleanSource,
+    'shop/deploy/app.yaml': statefulSetYaml.replace(
       'value: "größer😀-geheim" # kept here',
       'valueFrom: { secretKeyRef: { name: app, key: cookie } }',
     ),
-    'shop/test/fixtures/app.yaml': written,
+    'shop/test/fixtures/app.yaml': statefulSetWithCookie,
     'shop/priv/list.yml': '- netsplit\n- RELEASE_COOKIE\n',
-    'deploy/app.yaml': written,
+    'deploy/app.yaml': statefulSetWithCookie,
     'broken/mix.exs': mix,
     'broken/app.yaml': '}{ RELEASE_COOKIE: [\n  replicas: 3\n',
     'broken/values.yaml': `{{- if .Values.cookie }}\nkind: Deployment\nspec:\n  template:\n    spec:\n      containers:\n        - env:\n            - { name: RELEASE_COOKIE, value: "{{ .Values.cookie }}" }\n{{- end }}\n`,
@@ -97,7 +97,7 @@ test('manifests that are correct, malformed, test fixtures or outside a project 
 });
 
 test('levels, overrides, exclusions and `--rule` apply to manifests', async (t) => {
-  const cwd = directory(t, { ...files, 'rel/vm.args.eex': vmArgs, 'deploy/app.yaml': written });
+  const cwd = directory(t, { ...files, 'rel/vm.args.eex': vmArgs, 'deploy/app.yaml': statefulSetWithCookie });
   const configure = (configuration: unknown): void => write(cwd, { '.netsplit.json': JSON.stringify(configuration) });
   const [yaml, args] = ['deploy/app.yaml:14:23', 'rel/vm.args.eex:3:12'];
   const secrets = (level: string, ...places: readonly (string | undefined)[]) =>
@@ -121,9 +121,11 @@ test("disable comments work in each manifest's own comment syntax", async (t) =>
     ...files,
     '.netsplit.json': JSON.stringify({ rules: { 'suppression-without-reason': 'info', 'overlapping-partitions-disabled': 'off' } }),
     'rel/vm.args.eex': vmArgs.replace('-setcookie', `%% ${disable('disable-for-next-line')}\n-setcookie`),
-    'deploy/app.yaml': written.replace('# kept here', `# ${disable('disable-for-this-line', '')}`),
-    'deploy/other.yaml': `# ${disable('disable-for-this-file')}\n${written}`,
-    'deploy/quoted.yaml': written.replace('# kept here', '').replace('name: app\n', `name: "# ${disable('disable-for-this-file')}"\n`),
+    'deploy/app.yaml': statefulSetWithCookie.replace('# kept here', `# ${disable('disable-for-this-line', '')}`),
+    'deploy/other.yaml': `# ${disable('disable-for-this-file')}\n${statefulSetWithCookie}`,
+    'deploy/quoted.yaml': statefulSetWithCookie
+      .replace('# kept here', '')
+      .replace('name: app\n', `name: "# ${disable('disable-for-this-file')}"\n`),
     // Docker has no trailing comments, so this is part of the value.
     Dockerfile: `FROM elixir:1.17\nENV RELEASE_COOKIE=abc # ${disable('disable-for-this-line')}\n`,
     'prod.Dockerfile': image.replace('    RELEASE', `    # ${disable('disable-for-next-line')}\n    RELEASE`),
@@ -153,11 +155,11 @@ test('a manifest can be linted from standard input', async (t) => {
 test('JSON, pretty and SARIF reports locate findings in manifests', async (t) => {
   const cwd = directory(t, {
     ...files,
-    'deploy/app.yaml': stateful.replace('größer😀-geheim', 'x😀').replace('value:', 'value: # 😀\n               '),
+    'deploy/app.yaml': statefulSetYaml.replace('größer😀-geheim', 'x😀').replace('value:', 'value: # 😀\n               '),
   });
   assert.deepEqual(await check(cwd), [], 'a cookie is ASCII');
   write(cwd, {
-    'deploy/app.yaml': written
+    'deploy/app.yaml': statefulSetWithCookie
       .replace('- name: RELEASE_COOKIE\n              value:', '- { name: RELEASE_COOKIE, "😀": 1, value:')
       .replace(' # kept here', ' }'),
   });
@@ -171,7 +173,7 @@ test('JSON, pretty and SARIF reports locate findings in manifests', async (t) =>
 });
 
 test('learn --gotcha shows a YAML finding in YAML code blocks', async (t) => {
-  const cwd = directory(t, { ...files, 'deploy/app.yaml': written });
+  const cwd = directory(t, { ...files, 'deploy/app.yaml': statefulSetWithCookie });
   const { stdout } = await netsplit(['learn', '.', '--gotcha', 'cluster-secrets'], { cwd });
   assert.match(stdout, /```yaml\n[^`]*value: "pYSQXPnK7mk"/);
   assert.match(stdout, /```yaml\n[^`]*secretKeyRef/);

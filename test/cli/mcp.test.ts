@@ -11,7 +11,7 @@ import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js';
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 import { flagOf, flagsOf, schemas } from '../../cli/src/assistant/arguments';
 import { serve } from '../../cli/src/assistant/server';
-import { inToolWords, withToolWording } from '../../cli/src/assistant/wording';
+import { rewordForTool, withToolWording } from '../../cli/src/assistant/wording';
 import { flagsOfCommands } from '../../cli/src/options/known-names';
 import { labRules } from '../../core/lint/lab-rules';
 import { rules } from '../../core/rules/index';
@@ -19,7 +19,7 @@ import { kinds } from '../../design/decide/kinds/index';
 import { probeScript } from '../../doctor/probe/script';
 import { umbrella } from '../support/design-project';
 import { messagesIn } from '../support/messages';
-import { bundle, clean, directory, elapsed, mix, netsplit, repository, write } from './netsplit';
+import { bundle, cleanSource, directory, elapsedSource, mix, netsplit, repository, write } from './netsplit';
 
 interface Answer {
   readonly text: string;
@@ -30,17 +30,17 @@ type Call = (tool: string, args?: Readonly<Record<string, unknown>>) => Promise<
 
 /** Starts the built server in a directory, for as long as the test lasts. */
 function start(t: TestContext, cwd: string, flags: readonly string[] = []) {
-  return talk(t, new StdioClientTransport({ command: process.execPath, args: [bundle, 'mcp', ...flags], cwd, stderr: 'inherit' }));
+  return connectClient(t, new StdioClientTransport({ command: process.execPath, args: [bundle, 'mcp', ...flags], cwd, stderr: 'inherit' }));
 }
 
 /** Runs the server in this process and connects a client to it. */
 async function connect(t: TestContext, cwd: string) {
   const [near, far] = InMemoryTransport.createLinkedPair();
   await serve([cwd], far);
-  return talk(t, near);
+  return connectClient(t, near);
 }
 
-async function talk(t: TestContext, transport: Transport): Promise<{ readonly client: Client; readonly call: Call }> {
+async function connectClient(t: TestContext, transport: Transport): Promise<{ readonly client: Client; readonly call: Call }> {
   const client = new Client({ name: 'test', version: '1.0.0' });
   await client.connect(transport);
   t.after(() => client.close());
@@ -54,7 +54,7 @@ async function talk(t: TestContext, transport: Transport): Promise<{ readonly cl
   };
 }
 
-const wordsOf = (text: string): number => text.split(/\s+/).filter((word) => word !== '').length;
+const countWords = (text: string): number => text.split(/\s+/).filter((word) => word !== '').length;
 
 test('the default tools are read-only, and each description says in at most 40 words when to use it', async (t) => {
   const { client } = await connect(t, directory(t, {}));
@@ -66,12 +66,12 @@ test('the default tools are read-only, and each description says in at most 40 w
   for (const { name, description = '', annotations } of tools) {
     assert.equal(annotations?.readOnlyHint, true, name);
     assert.match(description, /\bUse it (?:when|after|before)\b/, name);
-    assert.ok(wordsOf(description) <= 40, name);
+    assert.ok(countWords(description) <= 40, name);
   }
 });
 
 test('check hides findings in the baseline named by .netsplit.json, and counts them', async (t) => {
-  const cwd = directory(t, { 'lib/a.ex': elapsed, '.netsplit.json': '{ "baseline": "known.json" }' });
+  const cwd = directory(t, { 'lib/a.ex': elapsedSource, '.netsplit.json': '{ "baseline": "known.json" }' });
   await netsplit(['check', '--write-baseline', 'known.json'], { cwd });
   const { call } = await connect(t, cwd);
   assert.match((await call('check')).text, /^No findings in 1 file\.\nThe baseline hides 1 finding; see `noBaseline`/);
@@ -91,7 +91,7 @@ test('without --allow-run, race, drill and verify are absent, and the instructio
 });
 
 test('--allow-run adds race, drill and verify, which are marked as running code', async (t) => {
-  const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsed });
+  const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsedSource });
   const { client, call } = await start(t, directory(t, {}), ['--allow-run', root]);
   assert.match((await call('check')).text, /^lib\/a\.ex:5: /);
   const { tools } = await client.listTools();
@@ -106,7 +106,7 @@ test('--allow-run adds race, drill and verify, which are marked as running code'
   for (const { name, annotations, description = '' } of running) {
     assert.deepEqual([annotations?.destructiveHint, annotations?.openWorldHint], [true, true]);
     assert.match(description, /^Runs the user’s code\b.+Use it when/);
-    assert.ok(wordsOf(description) <= 40, name);
+    assert.ok(countWords(description) <= 40, name);
   }
 });
 
@@ -146,7 +146,7 @@ test('race, drill and verify refuse bad arguments before anything runs', async (
 });
 
 test('check sees files that changed since the previous call', async (t) => {
-  const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsed, 'lib/b.ex': clean });
+  const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsedSource, 'lib/b.ex': cleanSource });
   const { call } = await connect(t, root);
   const before = await call('check');
   assert.match(
@@ -154,7 +154,7 @@ test('check sees files that changed since the previous call', async (t) => {
     /^lib\/a\.ex:5: warning\[clock-wall-elapsed\] .+\.\n {2}Fix: Measure with System\.monotonic_time(?:\n {4}.+)+$/,
   );
   assert.deepEqual(await call('check', { paths: ['lib/b.ex'] }), { text: 'No findings in 1 file.', failed: false });
-  write(root, { 'lib/a.ex': clean, 'lib/b.ex': elapsed });
+  write(root, { 'lib/a.ex': cleanSource, 'lib/b.ex': elapsedSource });
   const after = await call('check');
   assert.equal(after.text, before.text.replaceAll('lib/a.ex', 'lib/b.ex'));
 });
@@ -166,10 +166,10 @@ test('check and the review name a file with a syntax error', async (t) => {
 });
 
 test('check with `since` reports only findings that are new since that commit', async (t) => {
-  const root = repository(t, { 'mix.exs': mix, 'lib/a.ex': elapsed, 'lib/b.ex': clean });
+  const root = repository(t, { 'mix.exs': mix, 'lib/a.ex': elapsedSource, 'lib/b.ex': cleanSource });
   const { call } = await connect(t, root);
   assert.equal((await call('check', { since: 'main' })).text, 'No new findings in 3 files.');
-  write(root, { 'lib/b.ex': elapsed });
+  write(root, { 'lib/b.ex': elapsedSource });
   assert.match(
     (await call('check', { since: 'main' })).text,
     /^lib\/b\.ex:5: warning\[clock-wall-elapsed\] .+\.\n {2}Fix: Measure with System\.monotonic_time(?:\n {4}.+)+$/,
@@ -177,8 +177,8 @@ test('check with `since` reports only findings that are new since that commit', 
 });
 
 test('invalid arguments and paths outside the project fail with a specific message', async (t) => {
-  const elsewhere = directory(t, { 'secret.ex': elapsed });
-  const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': clean });
+  const elsewhere = directory(t, { 'secret.ex': elapsedSource });
+  const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': cleanSource });
   symlinkSync(path.join(elsewhere, 'secret.ex'), path.join(root, 'lib/link.ex'));
   const { call } = await start(t, root);
   const failure = async (tool: string, args: Readonly<Record<string, unknown>>): Promise<string> => {
@@ -201,18 +201,18 @@ test('check, review_cluster and explain_rule stay within their word limits', asy
     const { call } = await connect(t, path.resolve('examples', example));
     const found = await call('check');
     assert.match(found.text, /^[\w/.]+:\d+: (?:error|warning)\[/);
-    assert.ok(wordsOf(found.text) <= 450, `check of ${example}: ${wordsOf(found.text)} words`);
+    assert.ok(countWords(found.text) <= 450, `check of ${example}: ${countWords(found.text)} words`);
     const { text } = await call('review_cluster');
     for (const title of ['Consistency model', 'Clustering strategy', 'Failure modes', 'Split-brain risk', 'Recommendations'])
       assert.ok(text.includes(`## ${title}\n`), title);
     assert.match(text, /More: `review_cluster` with `evidence`/);
-    assert.ok(wordsOf(text) <= 400, `review of ${example}: ${wordsOf(text)} words`);
+    assert.ok(countWords(text) <= 400, `review of ${example}: ${countWords(text)} words`);
   }
   const { call } = await connect(t, directory(t, {}));
   for (const { id } of rules) {
     const { text } = await call('explain_rule', { rule: id });
     assert.ok(text.startsWith(`${id}: `));
-    assert.ok(wordsOf(text) <= 400, `${id}: ${wordsOf(text)} words`);
+    assert.ok(countWords(text) <= 400, `${id}: ${countWords(text)} words`);
   }
 });
 
@@ -237,7 +237,7 @@ test('decide infers answers from the project, and asks only questions that can c
   for (const kind of Object.keys(kinds)) {
     const { text, failed } = await call('decide', { kind, runs: ['none'] });
     assert.ok(!failed, text);
-    assert.ok(wordsOf(text) <= 260, `${kind}: ${wordsOf(text)} words`);
+    assert.ok(countWords(text) <= 260, `${kind}: ${countWords(text)} words`);
   }
 });
 
@@ -287,7 +287,7 @@ test('doctor reads text, a log inside the project, or only the project', async (
   const { call } = await start(t, root);
   const { text } = await call('doctor', { text: log });
   assert.match(text, /^1\. The peer has another node name.*\nEvidence: line 1: .*\nConfirm \(IEx\): :erl_epmd\.names\(~c"10\.0\.1\.5"\)/);
-  assert.ok(wordsOf(text) <= 400, `${wordsOf(text)} words`);
+  assert.ok(countWords(text) <= 400, `${countWords(text)} words`);
   assert.equal((await call('doctor', { path: 'log/app.log' })).text, text.replaceAll('line 1', 'log/app.log:1'));
   assert.match((await call('doctor')).text, /Node name: [\s\S]*Nothing was checked\. Found no discovery/);
   for (const outside of [path.join(elsewhere, 'app.log'), 'log/link.log'])
@@ -339,7 +339,7 @@ test('CLI commands and flags in advice are reworded as MCP tools and arguments',
     ['verify', 'Race it with --call.', 'Race it with `race` with `calls`.'],
     ['check', 'See `netsplit explain pg-misuse`.', 'See `explain_rule` with `rule: "pg-misuse"`.'],
   ] as const)
-    assert.equal(inToolWords(text, tool), expected);
+    assert.equal(rewordForTool(text, tool), expected);
 });
 
 test('the user’s text and the flags of other programs are not reworded', () => {
@@ -351,11 +351,11 @@ test('the user’s text and the flags of other programs are not reworded', () =>
     'a--nodes',
     'all --nodes raised.',
   ])
-    assert.equal(inToolWords(text, 'drill', { always: 'all --nodes' }), text);
+    assert.equal(rewordForTool(text, 'drill', { always: 'all --nodes' }), text);
   const text = 'Use --settle.';
   const quoted = { name: text, message: text, steps: [{ text }], edits: [{ after: text }], details: [`It crashed: ${text}`] };
   assert.deepEqual(
-    withToolWording({ ...quoted, reasons: [{ message: text }] }, (each) => inToolWords(each, 'drill')),
+    withToolWording({ ...quoted, reasons: [{ message: text }] }, (each) => rewordForTool(each, 'drill')),
     { ...quoted, reasons: [{ message: 'Use `settle`.' }] },
   );
 });
@@ -363,7 +363,7 @@ test('the user’s text and the flags of other programs are not reworded', () =>
 test('flags in lab messages have tool arguments, except --database-host, --explore-list and --history', () => {
   const left = messagesIn('lab').flatMap(({ file, text }) => {
     const tool = (['verify', 'race'] as const).find((name) => file.includes(name)) ?? 'drill';
-    const flags = text.includes(' ') ? (inToolWords(text, tool).match(/(?<=--)[a-z-]+/g) ?? []) : [];
+    const flags = text.includes(' ') ? (rewordForTool(text, tool).match(/(?<=--)[a-z-]+/g) ?? []) : [];
     return flags.filter((flag) => flagsOfCommands[tool]?.includes(flag));
   });
   assert.deepEqual([...new Set(left)].sort(), ['database-host', 'explore-list', 'history']);

@@ -19,7 +19,7 @@ process.on('exit', () => rmSync(cache, { recursive: true, force: true }));
 
 export type { Outcome };
 
-export interface Run {
+export interface RunOptions {
   readonly cwd: string;
   readonly input?: string | Buffer;
   readonly env?: Readonly<Record<string, string>>;
@@ -30,13 +30,13 @@ export interface Run {
 }
 
 /** Returns the command's environment, without inherited variables that change colours or the output format. */
-function environmentOf({ env }: Run): NodeJS.ProcessEnv {
+function environmentOf({ env }: RunOptions): NodeJS.ProcessEnv {
   const { NO_COLOR: _, FORCE_COLOR: __, GITHUB_ACTIONS: ___, ...inherited } = process.env;
   return { ...inherited, XDG_CACHE_HOME: cache, ...env };
 }
 
 /** Starts `netsplit ARGS`. */
-export function start(args: readonly string[], run: Run): ChildProcess {
+export function start(args: readonly string[], run: RunOptions): ChildProcess {
   const { cwd, uid, bundle: program = bundle } = run;
   const { node, script } = uid === undefined ? { node: process.execPath, script: program } : readableCommand(program);
   return spawn(node, [script, ...args], {
@@ -50,18 +50,18 @@ export function start(args: readonly string[], run: Run): ChildProcess {
 }
 
 /** Runs `netsplit ARGS` in a child process, and waits for it to exit. */
-export async function asProcess(args: readonly string[], run: Run): Promise<Outcome> {
+export async function asProcess(args: readonly string[], run: RunOptions): Promise<Outcome> {
   const child = start(args, run);
   child.stdin?.end(run.input ?? '');
   return outcomeOf(child);
 }
 
 /** Commands that cannot run in-process: they use signals, streams or environment variables that `Host` does not provide. */
-export const needProcess = ['race', 'drill', 'verify', 'lsp', 'mcp'];
+export const commandsNeedingProcess = ['race', 'drill', 'verify', 'lsp', 'mcp'];
 
 /** Runs `netsplit ARGS` to completion: in-process if that behaves the same, otherwise in a child process. */
-export async function netsplit(args: readonly string[], run: Run): Promise<Outcome> {
-  const isCallable = !needProcess.includes(args[0] ?? '') || args[1] === '--help';
+export async function netsplit(args: readonly string[], run: RunOptions): Promise<Outcome> {
+  const isCallable = !commandsNeedingProcess.includes(args[0] ?? '') || args[1] === '--help';
   if (!isCallable || run.uid !== undefined || run.bundle !== undefined) return asProcess(args, run);
   const { dispatch } = await import('../../cli/src/commands/dispatch');
   return call(dispatch, args, { ...run, env: environmentOf(run) });
@@ -134,7 +134,7 @@ export function read(root: string, file: string): string {
  * Source with one `clock-wall-elapsed` finding, at line 5, column 5, with a safe fix. The function has a conventional entry-point name,
  * `run`.
  */
-export const elapsed = `defmodule Elapsed do
+export const elapsedSource = `defmodule Elapsed do
   def run(work) do
     start = Time.utc_now()
     work.()
@@ -143,12 +143,12 @@ export const elapsed = `defmodule Elapsed do
 end
 `;
 
-export const elapsedFixed = elapsed
+export const fixedElapsedSource = elapsedSource
   .replace('Time.diff(Time.utc_now(), start)', 'System.monotonic_time(:second) - start')
   .replace('Time.utc_now()', 'System.monotonic_time(:second)');
 
 /** Source whose finding depends on project settings: it is a warning on Erlang/OTP 26 or later, and `info` otherwise. */
-export const late = `defmodule Late do
+export const otpDependentSource = `defmodule Late do
   def run(work) do
     start = System.os_time(:millisecond)
     work.()
@@ -158,7 +158,7 @@ end
 `;
 
 /** Source without findings. */
-export const clean = `defmodule Clean do
+export const cleanSource = `defmodule Clean do
   def one, do: 1
 end
 `;

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after } from 'node:test';
-import { asProcess, directory, elapsed } from './netsplit';
+import { asProcess, directory, elapsedSource } from './netsplit';
 import { run } from './npm';
 
 const packs = mkdtempSync(path.join(tmpdir(), 'netsplit-pack-'));
@@ -26,7 +26,7 @@ async function pack() {
 }
 
 test('the npm tarball installs offline, and lints through npx', async (t) => {
-  const root = directory(t, { 'lib/elapsed.ex': elapsed });
+  const root = directory(t, { 'lib/elapsed.ex': elapsedSource });
   const { tarball, paths } = await pack();
   for (const file of [
     'dist/check.js',
@@ -66,7 +66,7 @@ test('the npm tarball installs offline, and lints through npx', async (t) => {
 });
 
 test('--jobs works from the unpacked npm tarball', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource, 'b.ex': elapsedSource });
   execFileSync('tar', ['-xzf', (await pack()).tarball], { cwd });
   const outcome = await asProcess(['check', '--format', 'concise', '--jobs', '2', 'a.ex', 'b.ex'], {
     cwd,

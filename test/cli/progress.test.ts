@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import test from 'node:test';
 import { openStatusLine } from '../../cli/src/terminal/status-line';
-import { bundle, directory, elapsed, outcomeOf } from './netsplit';
+import { bundle, directory, elapsedSource, outcomeOf } from './netsplit';
 
 const hasTerminal = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0;
 const erase = '\r\x1b[K';
@@ -31,7 +31,7 @@ test('a long run shows a progress line and erases it, except with --no-progress,
   const doctor = inTerminal('doctor -', cwd);
   doctor.input.write('boot\n');
   await once(doctor.child.stdout!, 'data');
-  for (const { input } of [check, doctor, ...silent]) input.end(elapsed);
+  for (const { input } of [check, doctor, ...silent]) input.end(elapsedSource);
 
   const drawn = async ({ outcome }: typeof check) => (await outcome).stdout.split(erase);
   const [ofDoctor, ofCheck] = [await drawn(doctor), await drawn(check)];

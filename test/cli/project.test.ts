@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { clean, directory, late, mix, netsplit } from './netsplit';
+import { cleanSource, directory, mix, netsplit, otpDependentSource } from './netsplit';
 
 const umbrella = `defmodule Umbrella.MixProject do
   use Mix.Project
@@ -22,18 +22,18 @@ async function severities(cwd: string, ...args: readonly string[]): Promise<Read
 }
 
 test("a file that is linted alone still gets its project's settings", async (t) => {
-  const cwd = directory(t, { 'mix.exs': mix, '.tool-versions': 'erlang 27.1\n', 'lib/a.ex': late, 'lib/b.ex': clean });
+  const cwd = directory(t, { 'mix.exs': mix, '.tool-versions': 'erlang 27.1\n', 'lib/a.ex': otpDependentSource, 'lib/b.ex': cleanSource });
   assert.deepEqual(await severities(cwd, 'lib/a.ex'), { 'lib/a.ex': 'warning' });
   assert.deepEqual(await severities(path.join(cwd, 'lib'), 'a.ex'), { 'a.ex': 'warning' });
 });
 
 test('a file without a mix.exs above it has no project', async (t) => {
-  const cwd = directory(t, { '.tool-versions': 'erlang 27.1\n', 'a.ex': late });
+  const cwd = directory(t, { '.tool-versions': 'erlang 27.1\n', 'a.ex': otpDependentSource });
   assert.deepEqual(await severities(cwd), { 'a.ex': 'info' });
 });
 
 test('without a repository, files above the linted folder are ignored', async (t) => {
-  const cwd = directory(t, { 'mix.exs': mix, '.tool-versions': 'erlang 27.1\n', 'lib/a.ex': late });
+  const cwd = directory(t, { 'mix.exs': mix, '.tool-versions': 'erlang 27.1\n', 'lib/a.ex': otpDependentSource });
   rmSync(path.join(cwd, '.git'), { recursive: true });
   assert.deepEqual(await severities(path.join(cwd, 'lib')), { 'a.ex': 'info' });
   assert.deepEqual(await severities(path.join(cwd, 'lib'), '..'), { 'a.ex': 'warning' });
@@ -44,9 +44,9 @@ test('umbrella apps share one project, but other nested projects are separate', 
     'mix.exs': umbrella,
     '.tool-versions': 'erlang 27.1\n',
     'apps/one/mix.exs': mix,
-    'apps/one/lib/a.ex': late,
+    'apps/one/lib/a.ex': otpDependentSource,
     'examples/two/mix.exs': mix,
-    'examples/two/lib/a.ex': late,
+    'examples/two/lib/a.ex': otpDependentSource,
   });
   const expected = { 'apps/one/lib/a.ex': 'warning', 'examples/two/lib/a.ex': 'info' };
   assert.deepEqual(await severities(cwd), expected);
@@ -56,10 +56,10 @@ test('umbrella apps share one project, but other nested projects are separate', 
 test("a nested project's settings do not affect the enclosing project", async (t) => {
   const cwd = directory(t, {
     'mix.exs': mix,
-    'lib/a.ex': late,
+    'lib/a.ex': otpDependentSource,
     'examples/two/mix.exs': mix,
     'examples/two/.tool-versions': 'erlang 27.1\n',
-    'examples/two/lib/a.ex': late,
+    'examples/two/lib/a.ex': otpDependentSource,
   });
   assert.deepEqual(await severities(cwd), { 'lib/a.ex': 'info', 'examples/two/lib/a.ex': 'warning' });
 });
@@ -67,12 +67,12 @@ test("a nested project's settings do not affect the enclosing project", async (t
 test('each of several projects in one run uses its own settings', async (t) => {
   const cwd = directory(t, {
     'old/mix.exs': mix,
-    'old/lib/a.ex': late,
+    'old/lib/a.ex': otpDependentSource,
     'new/mix.exs': mix,
     'new/.tool-versions': 'erlang 27.1\n',
-    'new/lib/a.ex': late,
-    'scripts/a.exs': late,
-    'lone.ex': late,
+    'new/lib/a.ex': otpDependentSource,
+    'scripts/a.exs': otpDependentSource,
+    'lone.ex': otpDependentSource,
   });
   assert.deepEqual(await severities(cwd, 'new', 'old', 'lone.ex'), {
     'lone.ex': 'info',

@@ -3,7 +3,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { lexer, walkTokens } from 'marked';
 import type { Review } from '../../core/review/review';
-import { clean, directory, mix, netsplit } from './netsplit';
+import { cleanSource, directory, mix, netsplit } from './netsplit';
 
 const repository = path.resolve('.');
 
@@ -13,12 +13,12 @@ async function review(cwd: string, ...args: readonly string[]): Promise<string> 
   return stdout;
 }
 
-async function reviewed(cwd: string, ...args: readonly string[]): Promise<Review> {
+async function reviewJson(cwd: string, ...args: readonly string[]): Promise<Review> {
   return JSON.parse(await review(cwd, '--format', 'json', ...args));
 }
 
 test('review of examples/inventory finds the cluster, and the distributed components with their locations and findings', async () => {
-  const { project, cluster, parts, clusterFindings } = await reviewed(repository, 'examples/inventory');
+  const { project, cluster, parts, clusterFindings } = await reviewJson(repository, 'examples/inventory');
   assert.equal(project.name, 'inventory');
   assert.equal(cluster.evidence, 'signs');
   assert.equal(cluster.otp?.major, 26);
@@ -94,7 +94,7 @@ test('review of examples/inventory-fixed finds the cluster size, and components 
   assert.match(markdown, /5 nodes: if all vote, a majority is 3, and 2 can fail/);
   assert.match(markdown, /## Split-brain risk\n\nModerate: .*\n\n- Allows a holder on each side/);
   assert.match(markdown, /Topology `stock`: `Cluster\.Strategy\.Kubernetes\.DNSSRV`/);
-  const { parts } = await reviewed(repository, 'examples/inventory-fixed');
+  const { parts } = await reviewJson(repository, 'examples/inventory-fixed');
   assert.ok(parts.some(({ kind }) => kind === 'ra'));
   assert.deepEqual(
     parts.flatMap(({ findings }) => findings),
@@ -123,7 +123,7 @@ end
 });
 
 test('review of a project without a cluster lists the signs it looked for', async (t) => {
-  const markdown = await review(directory(t, { 'mix.exs': mix, 'lib/clean.ex': clean }), '--evidence');
+  const markdown = await review(directory(t, { 'mix.exs': mix, 'lib/clean.ex': cleanSource }), '--evidence');
   assert.match(
     markdown,
     /^# Cluster review: `app`\n\n\*\*Found nothing to do first\. No sign of a cluster.*\n\n## Clustering strategy\n\nNo cluster found/,
@@ -143,7 +143,7 @@ test('review identifies a package meant for clustered applications', async (t) =
 });
 
 /** Singletons and stores of every kind, in a cluster of four. */
-const spread = {
+const distributedProject = {
   'mix.exs': mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}, {:horde, "~> 0.9"}, {:syn, "~> 3.3"}, {:raft_fleet, "~> 0.10"}]'),
   'deploy/app.yaml': 'kind: StatefulSet\nmetadata:\n  name: app\nspec:\n  replicas: 4\n',
   'rel/vm.args.eex': '-setcookie very-secret\n-name app@10.0.0.1\n',
@@ -184,8 +184,8 @@ end
 };
 
 test('review locates each kind of component, and describes it according to its options', async (t) => {
-  const cwd = directory(t, spread);
-  const { cluster, parts } = await reviewed(cwd);
+  const cwd = directory(t, distributedProject);
+  const { cluster, parts } = await reviewJson(cwd);
   const found = Object.fromEntries(
     parts.map(({ kind, items }) => [kind, items.map(({ name, places }) => `${name} ${places[0]?.path}:${places[0]?.line}`)]),
   );
@@ -219,13 +219,13 @@ test('review locates each kind of component, and describes it according to its o
 });
 
 test('review never prints the cookie', async (t) => {
-  const cwd = directory(t, spread);
+  const cwd = directory(t, distributedProject);
   for (const format of ['markdown', 'json', 'mermaid']) assert.doesNotMatch(await review(cwd, '--format', format), /very-secret/);
   assert.match(await review(cwd, '--evidence'), /`-setcookie` \(`rel\/vm\.args\.eex:1`\)/);
 });
 
 test('the Mermaid diagram shows both sides of a partition, with no majority in an even split', async (t) => {
-  const drawing = await review(directory(t, spread), '--format', 'mermaid');
+  const drawing = await review(directory(t, distributedProject), '--format', 'mermaid');
   assert.match(drawing, /^flowchart LR\n {2}subgraph majority\["app, 2 of 4 nodes, no majority"\]\n/);
   assert.match(drawing, /a\d+\["Horde supervisors with a quorum: keeps its children, starts none"\]/);
   assert.match(drawing, /majority x--x\|partition\| minority/);
@@ -235,14 +235,14 @@ test('the Mermaid diagram shows both sides of a partition, with no majority in a
 });
 
 test('review covers the whole project when given a file or run in a subdirectory', async (t) => {
-  const cwd = directory(t, spread);
+  const cwd = directory(t, distributedProject);
   const whole = await review(cwd);
   assert.equal(await review(path.join(cwd, 'lib')), whole);
   assert.equal(await review(cwd, 'lib/app/leader.ex'), whole);
 });
 
 test('review exits with 2 and an explanation for invalid paths or flags', async (t) => {
-  const cwd = directory(t, { 'lib/a.ex': clean });
+  const cwd = directory(t, { 'lib/a.ex': cleanSource });
   const wrong: readonly (readonly [readonly string[], RegExp])[] = [
     [[], /no Mix project at the working directory: no `mix\.exs` in it or in a parent directory/],
     [['lib'], /no Mix project at `lib`/],
@@ -261,14 +261,17 @@ const summaryOf = ({ answers }: Review, id: string): string => answers.find((ans
 
 test('the `cluster` setting decides whether a project is reviewed as a cluster', async (t) => {
   const declared = (cluster: boolean, files: Readonly<Record<string, string>>) =>
-    reviewed(directory(t, { ...files, '.netsplit.json': JSON.stringify({ cluster }) }));
-  const yes = await declared(true, { 'mix.exs': mix, 'lib/clean.ex': clean });
+    reviewJson(directory(t, { ...files, '.netsplit.json': JSON.stringify({ cluster }) }));
+  const yes = await declared(true, { 'mix.exs': mix, 'lib/clean.ex': cleanSource });
   assert.deepEqual([yes.cluster.evidence, yes.cluster.signs[0]?.what, yes.answers.length], ['signs', '"cluster": true', 5]);
-  assert.match(summaryOf(await declared(false, spread), 'clustering-strategy'), /^Not reviewed as a cluster: .*"cluster": false/);
+  assert.match(
+    summaryOf(await declared(false, distributedProject), 'clustering-strategy'),
+    /^Not reviewed as a cluster: .*"cluster": false/,
+  );
 });
 
 test('`dns_cluster` is listed, but not counted as running discovery if nothing starts it', async () => {
-  const board = await reviewed(repository, 'examples/board');
+  const board = await reviewJson(repository, 'examples/board');
   assert.deepEqual(
     [board.cluster.signs.map(({ what }) => what), board.cluster.libraries.map(({ name }) => name)],
     [['dns_cluster'], ['dns_cluster']],
@@ -287,7 +290,7 @@ test('path dependencies: transitive and computed paths are read, and missing one
     'libs/peers/mix.exs': project('peers', '{:libcluster, "~> 3.4"}'),
     'libs/peers/lib/peers.ex': 'defmodule Peers do\n  def start(all), do: Supervisor.start_link([{Cluster.Supervisor, [all]}], [])\nend\n',
   });
-  const result = await reviewed(cwd, 'apps/shop');
+  const result = await reviewJson(cwd, 'apps/shop');
   assert.deepEqual(
     result.cluster.discovery.map(({ library, dependency, path: file, line }) => [library, dependency, file, line]),
     [['libcluster', 'peers', '../../libs/peers/lib/peers.ex', 2]],
@@ -303,7 +306,7 @@ test('path dependencies: transitive and computed paths are read, and missing one
 test('a conditional path dependency with a Git or Hex fallback is not reported as missing', async (t) => {
   const options = (other: string) => `if(path = System.get_env("DIR"), do: [path: path], else: ${other})`;
   const deps = `{:git, "~> 1.0", ${options('[github: "a/git"]')}}, {:hex, "~> 1.0", ${options('[]')}}, {:gone, ${options('[path: "../gone"]')}}`;
-  const { scope } = await reviewed(directory(t, { 'mix.exs': mix.replace('deps: []', `deps: [${deps}]`) }), '.');
+  const { scope } = await reviewJson(directory(t, { 'mix.exs': mix.replace('deps: []', `deps: [${deps}]`) }), '.');
   assert.deepEqual(
     scope.pathDependencies.map(({ name }) => name),
     ['gone'],
@@ -339,7 +342,7 @@ test('a wall-clock duration that is only logged is not listed as a failure mode'
   assert.match(used, /Clock jump/);
 });
 
-const discovering = (deps = '') => ({
+const libclusterProject = (deps = '') => ({
   'mix.exs': mix.replace('deps: []', `deps: [{:libcluster, "~> 3.3"}${deps}]`),
   'lib/a.ex': 'defmodule A do\n  def start, do: Cluster.Supervisor.start_link([Application.get_env(:libcluster, :topologies)])\nend\n',
 });
@@ -347,7 +350,7 @@ const gossip = 'import Config\nconfig :libcluster, topologies: [a: [strategy: Cl
 
 test('Distillery: review reads config provider files, and does not assume a generated cookie', async (t) => {
   const files = {
-    ...discovering(', {:distillery, "~> 2.0"}'),
+    ...libclusterProject(', {:distillery, "~> 2.0"}'),
     'rel/config.exs': 'set config_providers: providers()\n',
     'rel/config/app.exs': gossip,
   };
@@ -359,11 +362,12 @@ test('Distillery: review reads config provider files, and does not assume a gene
 test('review reads an ECS task definition written as a jq template', async (t) => {
   const task =
     '{"family": "app", "containerDefinitions": [{"name": "app", "secrets": [{"name": "RELEASE_COOKIE", "valueFrom": env.ARN}]}]}';
-  assert.match(await review(directory(t, { ...discovering(), 'ecs/app.json.jq': task }), '--evidence'), /\| Cookie \| from a secret/);
+  assert.match(await review(directory(t, { ...libclusterProject(), 'ecs/app.json.jq': task }), '--evidence'), /\| Cookie \| from a secret/);
 });
 
 test('review asks how nodes connect in production if only dev has a topology', async (t) => {
-  const first = async (file: string) => (await reviewed(directory(t, { ...discovering(), [file]: gossip }))).actions[0]?.title ?? '';
+  const first = async (file: string) =>
+    (await reviewJson(directory(t, { ...libclusterProject(), [file]: gossip }))).actions[0]?.title ?? '';
   assert.match(await first('config/dev.exs'), /connect in production/);
   assert.doesNotMatch(await first('config/config.exs'), /connect in production/);
 });
@@ -371,7 +375,7 @@ test('review asks how nodes connect in production if only dev has a topology', a
 test('review asks about a missing RBAC role only if the project has Kubernetes manifests', async (t) => {
   const topology = 'strategy: Cluster.Strategy.Kubernetes, config: [kubernetes_selector: "app=app", kubernetes_node_basename: "app"]';
   const files = {
-    ...discovering(),
+    ...libclusterProject(),
     'config/config.exs': `import Config\nconfig :libcluster, topologies: [k8s: [${topology}]]\n`,
     'lib/repo.ex': 'defmodule App.Repo do\n  use Ecto.Repo, otp_app: :app, adapter: Ecto.Adapters.Postgres\nend\n',
   };
@@ -399,7 +403,7 @@ end\n`,
 });
 
 test('review ignores a missing option in a topology that no code reads', async (t) => {
-  const files = { ...discovering(), 'config/config.exs': gossip.replace('Gossip', 'Epmd') };
+  const files = { ...libclusterProject(), 'config/config.exs': gossip.replace('Gossip', 'Epmd') };
   const own = files['lib/a.ex'].replace('Application.get_env(:libcluster, :topologies)', 'A.Peers.topologies()');
   assert.match(await review(directory(t, files)), /Missing libcluster option/);
   assert.doesNotMatch(await review(directory(t, { ...files, 'lib/a.ex': own })), /Missing libcluster option/);
@@ -410,7 +414,7 @@ test('review does not list an election as quorum-guarded if it has an election f
   def ready?, do: length(Node.list()) + 1 > div(5, 2)
   def leader?, do: node() == Enum.min([node() | Node.list()])
 end\n`;
-  const text = await review(directory(t, { ...discovering(), 'config/config.exs': gossip, 'lib/b.ex': leader }));
+  const text = await review(directory(t, { ...libclusterProject(), 'config/config.exs': gossip, 'lib/b.ex': leader }));
   assert.match(text, /election-by-node-order/);
   assert.doesNotMatch(text, /beside a quorum check/);
 });
@@ -421,7 +425,7 @@ test('a path dependency that a function of mix.exs builds is read', async (t) =>
     'mix.exs': mix.replace('deps: []', 'deps: [own(:core, "parts/core")]').replace(/end\s*$/, helper),
     'parts/core/mix.exs': mix.replace('app: :app', 'app: :core'),
   });
-  const { scope } = await reviewed(cwd, '.');
+  const { scope } = await reviewJson(cwd, '.');
   assert.deepEqual(
     scope.pathDependencies.map(({ name, isRead }) => [name, isRead]),
     [['core', true]],

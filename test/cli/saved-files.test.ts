@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { directory, elapsed, elapsedFixed, mix, netsplit } from './netsplit';
+import { directory, elapsedSource, fixedElapsedSource, mix, netsplit } from './netsplit';
 
 const windows = (text: string) => `\uFEFF${text.replaceAll('\n', '\r\n')}`;
 const encodings: Record<string, (text: string) => Buffer> = {
@@ -19,7 +19,7 @@ for (const [name, encode] of Object.entries(encodings)) {
       'mix.exs': mix,
       'mix.lock': '%{\n  ra:\n    {:hex, :ra, "1.1.9", "", [:rebar3], [], "hexpm", ""}\n}\n',
       'lib/group.ex': 'defmodule Group do\n  def form(ids), do: :ra.start_cluster(:stock, {:module, Stock, %{}}, ids)\nend\n',
-      'lib/elapsed.ex': `# café 😀\n${elapsed}`,
+      'lib/elapsed.ex': `# café 😀\n${elapsedSource}`,
       'compose.YML': `services:\n  a:\n    environment:\n      ERL_FLAGS: ${flags}\n`,
       'fly-production.toml': `env.ERL_FLAGS = "${flags}"\n`,
       dockerfile: `FROM elixir\nENV ERL_FLAGS="${flags}"\n`,
@@ -36,12 +36,12 @@ for (const [name, encode] of Object.entries(encodings)) {
       'rel/vm.args.eex:1:1',
     ]);
     assert.doesNotMatch(stdout, /ra-start-cluster-signature/);
-    assert.deepEqual(readFileSync(path.join(cwd, 'lib/elapsed.ex')), encode(`# café 😀\n${elapsedFixed}`));
+    assert.deepEqual(readFileSync(path.join(cwd, 'lib/elapsed.ex')), encode(`# café 😀\n${fixedElapsedSource}`));
   });
 }
 
 test('--diff leaves a UTF-16 file out of the patch, and says so', async (t) => {
-  const cwd = directory(t, { 'a.ex': Buffer.from(windows(elapsed), 'utf16le') });
+  const cwd = directory(t, { 'a.ex': Buffer.from(windows(elapsedSource), 'utf16le') });
   const { stdout, stderr } = await netsplit(['check', '--strict', '--diff'], { cwd });
   assert.equal(stdout, '');
   assert.match(stderr, /a\.ex: left out of the patch, because a patch cannot be applied to a UTF-16 file/);

@@ -11,7 +11,7 @@ import { formatNames } from '../../cli/src/format/formats';
 import { commandOfRule } from '../../cli/src/options/rule-commands';
 import { retiredRules } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
-import { directory, elapsed, fixtures, inProcess, read, write } from './netsplit';
+import { directory, elapsedSource, fixtures, inProcess, read, write } from './netsplit';
 import { validSarif } from './sarif';
 
 const names = ['check', 'doctor', 'race', 'drill'] as const;
@@ -22,7 +22,7 @@ const run = (name: string, args: string, cwd: string) => inProcess(commands[name
 function repository(t: TestContext): string {
   const cwd = directory(t, { 'app.log': 'boot\n** Hostname 10.0.1.5 is illegal **\n', 'bad.json': '{ "rules": 1 }', 'empty/a.txt': '' });
   cpSync(path.join(fixtures, 'drill'), path.join(cwd, 'app'), { recursive: true });
-  write(cwd, { 'app/lib/elapsed.ex': elapsed });
+  write(cwd, { 'app/lib/elapsed.ex': elapsedSource });
   return cwd;
 }
 

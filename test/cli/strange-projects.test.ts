@@ -5,7 +5,7 @@ import { readdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { marked } from 'marked';
-import { asProcess, bundle, clean, directory, elapsed, elapsedFixed, mix, netsplit, read, write } from './netsplit';
+import { asProcess, bundle, cleanSource, directory, elapsedSource, fixedElapsedSource, mix, netsplit, read, write } from './netsplit';
 
 const isWindows = process.platform === 'win32';
 
@@ -22,7 +22,7 @@ test('symlinks to devices and named pipes are not read', { skip: isWindows }, as
     'a.yaml',
   ];
   for (const endless of ['/dev/zero', 'pipe']) {
-    const cwd = directory(t, { 'lib/a.ex': elapsed, 'config/.keep': '', 'rel/.keep': '' });
+    const cwd = directory(t, { 'lib/a.ex': elapsedSource, 'config/.keep': '', 'rel/.keep': '' });
     execFileSync('mkfifo', [path.join(cwd, 'pipe')]);
     for (const name of names) symlinkSync(endless === 'pipe' ? path.join(cwd, endless) : endless, path.join(cwd, name));
     const linted = await asProcess(['check'], { cwd });
@@ -42,7 +42,7 @@ test('symlinks to devices and named pipes are not read', { skip: isWindows }, as
 
 test('nothing is written through a link that leads out of the project', { skip: isWindows }, async (t) => {
   const outside = directory(t, { 'precious.md': 'mine' });
-  const cwd = directory(t, { 'a.ex': elapsed, 'docs/.keep': '' });
+  const cwd = directory(t, { 'a.ex': elapsedSource, 'docs/.keep': '' });
   symlinkSync(path.join(outside, 'precious.md'), path.join(cwd, 'link.md'));
   symlinkSync(outside, path.join(cwd, 'linked'));
   symlinkSync('../a.ex', path.join(cwd, 'docs/inside.json'));
@@ -65,7 +65,7 @@ test('nothing is written through a link that leads out of the project', { skip: 
 });
 
 test('a failed write leaves the existing report or baseline intact', { skip: isWindows }, (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed, 'old.json': 'old' });
+  const cwd = directory(t, { 'a.ex': elapsedSource, 'old.json': 'old' });
   for (const args of ['--write-baseline old.json', '--output-file sarif:old.json']) {
     // A file size limit of 0 simulates a full disk.
     const command = `ulimit -f 0; exec "${process.execPath}" "${bundle}" check ${args}`;
@@ -79,10 +79,10 @@ test('a failed write leaves the existing report or baseline intact', { skip: isW
 
 test('--fix deletes temporary files of dead runs, and keeps those of running ones', async (t) => {
   const { pid: ended } = spawnSync(process.execPath, ['--version']);
-  const cwd = directory(t, { 'a.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': elapsedSource });
   write(cwd, { [`.netsplit-${ended}.tmp`]: 'half', [`.netsplit-${process.pid}.tmp`]: 'half' });
   assert.equal((await asProcess(['check', '--fix'], { cwd })).status, 0);
-  assert.equal(read(cwd, 'a.ex'), elapsedFixed);
+  assert.equal(read(cwd, 'a.ex'), fixedElapsedSource);
   assert.deepEqual(readdirSync(cwd).sort(), ['.git', `.netsplit-${process.pid}.tmp`, 'a.ex']);
 });
 
@@ -106,9 +106,9 @@ test('inputs that could cause catastrophic regex backtracking are linted normall
     'mix.exs': mix,
     '.netsplit.json': JSON.stringify({ exclude: ['lib/*a*a*a*a*a*a*b', `${'**/a/'.repeat(3)}b`, 'lib/{generated,old}/*.ex'] }),
     '.gitignore': `${'**/a/'.repeat(12)}b\n*a*a*a*a*a*a*b\n`,
-    [`lib/${long}`]: elapsed,
-    [`lib/${deep}c.ex`]: clean,
-    'lib/old/a.ex': elapsed,
+    [`lib/${long}`]: elapsedSource,
+    [`lib/${deep}c.ex`]: cleanSource,
+    'lib/old/a.ex': elapsedSource,
     'lib/spaces.ex': `defmodule${' '.repeat(100_000)}\n`,
     'lib/name.ex': `defmodule Names do\n  def ${'add_'.repeat(50_000)}!(node), do: Node.connect(node)\nend\n`,
     Dockerfile: `FROM elixir:1.15\nENV ${'A'.repeat(190_000)}\nENV X ${'${A-'.repeat(40_000)}\n`.slice(0, 199_999),
@@ -122,11 +122,11 @@ test('inputs that could cause catastrophic regex backtracking are linted normall
 });
 
 /** A name with an HTML image, a Markdown link, and the escape sequence that sets a terminal's title. */
-const evil = 'a`<img/src=x>[b](c)\u001b]0;d\u0007';
-const withName = (text: string) => text.replace('    work.()\n', `$&    # netsplit:disable-for-next-line ${evil} -- why\n`);
+const injectionName = 'a`<img/src=x>[b](c)\u001b]0;d\u0007';
+const withName = (text: string) => text.replace('    work.()\n', `$&    # netsplit:disable-for-next-line ${injectionName} -- why\n`);
 
 test('names from the code are escaped in pretty, concise, GitHub and Markdown output', async (t) => {
-  const cwd = directory(t, { 'a.ex': withName(elapsed), '::error::b.ex': elapsed });
+  const cwd = directory(t, { 'a.ex': withName(elapsedSource), '::error::b.ex': elapsedSource });
   for (const format of ['pretty', 'concise', 'github', 'markdown']) {
     const { stdout } = await netsplit(['check', '--format', format], { cwd });
     assert.match(stdout, /img\/src=x/, format);
@@ -139,16 +139,16 @@ test('names from the code are escaped in pretty, concise, GitHub and Markdown ou
 const hasTerminal = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0;
 
 test('--diff escapes control characters in a terminal, and omits such files from a piped patch', { skip: !hasTerminal }, async (t) => {
-  const cwd = directory(t, { 'a.ex': withName(elapsed) });
+  const cwd = directory(t, { 'a.ex': withName(elapsedSource) });
   const { stdout } = spawnSync('script', ['-qec', `'${process.execPath}' '${bundle}' check --diff`, '/dev/null'], {
     cwd,
     encoding: 'utf8',
   });
   assert.match(stdout, /img\/src=x/);
   assert.ok(!stdout.includes('\u001b]0;') && !stdout.includes('\u0007'));
-  write(cwd, { 'b.ex': elapsed.replaceAll('\n', '\r\n') });
+  write(cwd, { 'b.ex': elapsedSource.replaceAll('\n', '\r\n') });
   const piped = await asProcess(['check', '--diff'], { cwd });
   assert.match(piped.stderr, /a\.ex: omitted from the patch/);
   execFileSync('git', ['apply', '-'], { cwd, input: piped.stdout });
-  assert.deepEqual([read(cwd, 'a.ex'), read(cwd, 'b.ex')], [withName(elapsed), elapsedFixed.replaceAll('\n', '\r\n')]);
+  assert.deepEqual([read(cwd, 'a.ex'), read(cwd, 'b.ex')], [withName(elapsedSource), fixedElapsedSource.replaceAll('\n', '\r\n')]);
 });

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { applyPatch } from 'diff';
-import { directory, elapsed, elapsedFixed, netsplit } from './netsplit';
+import { directory, elapsedSource, fixedElapsedSource, netsplit } from './netsplit';
 
 const fixture = (file: string) => readFileSync(path.join('test/fixtures', file), 'utf8');
 const counter = fixture('four-bugs/lib/depot/counter.ex');
@@ -138,10 +138,10 @@ const quorum =
 
 test('--apply-suggestion applies the safe or unsafe fix of its line, and no other', async (t) => {
   for (const [line, expected, needsReview] of [
-    [4, quorum.replace(', 2)', ', 2) + 1') + elapsed, true],
-    [11, quorum + elapsedFixed, false],
+    [4, quorum.replace(', 2)', ', 2) + 1') + elapsedSource, true],
+    [11, quorum + fixedElapsedSource, false],
   ] as const) {
-    const cwd = directory(t, { 'a.ex': quorum + elapsed });
+    const cwd = directory(t, { 'a.ex': quorum + elapsedSource });
     const { status, stderr } = await netsplit(['check', '--apply-suggestion', `a.ex:${line}`], { cwd });
     assert.equal(status, 0, stderr);
     assert.equal(readFileSync(path.join(cwd, 'a.ex'), 'utf8'), expected);
@@ -151,8 +151,8 @@ test('--apply-suggestion applies the safe or unsafe fix of its line, and no othe
 
 test('--apply-suggestion with --diff prints the same change as a patch, and writes nothing', async (t) => {
   for (const [text, line] of [
-    [quorum + elapsed, 4],
-    [elapsed, 5],
+    [quorum + elapsedSource, 4],
+    [elapsedSource, 5],
     [counter, 6],
   ] as const) {
     const cwd = directory(t, { 'a.ex': text });

@@ -49,7 +49,7 @@ function report(root: string, { failures = [], stores = [], ...rest }: Partial<T
 }
 
 const comment = '# netsplit:disable-for-next-line drill-state-on-one-node -- sticky sessions\n';
-const commented = (t: TestContext, file: keyof typeof files, code: string, more = {}) =>
+const projectWithDisableComment = (t: TestContext, file: keyof typeof files, code: string, more = {}) =>
   directory(t, { ...files, [file]: files[file].replace(code, comment + code), ...more });
 
 test('each kind of drill replaces only its own entries of a baseline', async (t) => {
@@ -158,8 +158,8 @@ test('an edit from check is offered, and once proven is printed by --diff or wri
 
 test('a disable comment at the write or the declaration marks a store as intentionally local', async (t) => {
   for (const [root, failure] of [
-    [commented(t, 'lib/codes.ex', 'def issue'), { ...codes, place: at('codes', 3) }],
-    [commented(t, 'lib/shop.ex', ':ets.new'), { ...codes, store: { ...codes.store, declared: at('shop', 4) } }],
+    [projectWithDisableComment(t, 'lib/codes.ex', 'def issue'), { ...codes, place: at('codes', 3) }],
+    [projectWithDisableComment(t, 'lib/shop.ex', ':ets.new'), { ...codes, store: { ...codes.store, declared: at('shop', 4) } }],
   ] as const) {
     const { status, stdout } = await report(root, { failures: [failure] });
     assert.equal(status, 0);
@@ -169,14 +169,14 @@ test('a disable comment at the write or the declaration marks a store as intenti
 
 test('check and review respect the intentionally-local comment, for that store only', async (t) => {
   const check = async (cwd: string) => (await netsplit(['check', '--format=concise'], { cwd })).stdout;
-  assert.match(await check(commented(t, 'lib/shop.ex', ':ets.new')), /cache-cleared-on-one-node/);
-  const declared = commented(t, 'lib/plans.ex', 'def setup', { '.netsplit.json': '{ "cluster": true }' });
+  assert.match(await check(projectWithDisableComment(t, 'lib/shop.ex', ':ets.new')), /cache-cleared-on-one-node/);
+  const declared = projectWithDisableComment(t, 'lib/plans.ex', 'def setup', { '.netsplit.json': '{ "cluster": true }' });
   const child = directory(t, {
     ...files,
     'lib/plans.ex': files['lib/plans.ex'].replace(/ {2}def setup.*/, ''),
     'lib/shop.ex': files['lib/shop.ex'].replace('[],', `[{Shop.Table,\n${comment}name: :plans}],`),
   });
-  for (const cwd of [declared, child, commented(t, 'lib/plans.ex', ':ets.delete')])
+  for (const cwd of [declared, child, projectWithDisableComment(t, 'lib/plans.ex', ':ets.delete')])
     assert.doesNotMatch(await check(cwd), /on-one-node|suppression/);
   const { stdout } = await netsplit(['review', '--format=json'], { cwd: declared });
   assert.deepEqual(stdout.match(/Local on purpose[^"]*|cache-cleared/g), ['Local on purpose: sticky sessions']);

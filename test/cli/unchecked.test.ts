@@ -1,7 +1,7 @@
 /** Tests that files which could not be fully analysed are reported, rather than counted as clean. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { asProcess, clean, directory, elapsed, mix, netsplit } from './netsplit';
+import { asProcess, cleanSource, directory, elapsedSource, mix, netsplit } from './netsplit';
 
 const missingQuote = 'defmodule Vote do\n  @moduledoc "Votes.\n  def name, do: "vote"\nend\n';
 const quoteCause = 'syntax error: `"` has no closing `"`';
@@ -23,7 +23,7 @@ test('each kind of syntax error has its cause, and the rest of the file keeps it
     'bracket.ex': ['def a do\n  f(1, [2)\nend\n', '2:8', '`[` has no closing `]`'],
     'conflict.ex': ['a = 1\n<<<<<<< HEAD\nb\n=======\nc\n>>>>>>> main\n', '2:1', 'unresolved merge conflict'],
     'end.ex': ['defmodule A do\n  def a do\n    1\nend\n', '1:13', '`do` has no closing `end`'],
-    'extra.ex': [`${elapsed}end\n`, '8:1', 'unexpected `end`'],
+    'extra.ex': [`${elapsedSource}end\n`, '8:1', 'unexpected `end`'],
     'heredoc.ex': ['x = ?"\r\n@doc """\r\ntext\r\n', '2:6', '`"""` has no closing `"""`'],
     'operator.ex': ['defmodule A do\n  def a, do: 1\n  def b, do: [1, , 2]\nend\n', '3:', 'or syntax that Netsplit does not support'],
   } as const;
@@ -40,7 +40,7 @@ test('each kind of syntax error has its cause, and the rest of the file keeps it
 
 test('a large project says how many files had nothing to check, and still names an unclosed delimiter', async (t) => {
   const padding = `# ${'x'.repeat(210_000)}\n`;
-  const cwd = directory(t, { 'a.ex': padding + clean, 'b.ex': padding + missingQuote });
+  const cwd = directory(t, { 'a.ex': padding + cleanSource, 'b.ex': padding + missingQuote });
   const { stderr } = await netsplit(['check'], { cwd });
   assert.match(stderr, /b\.ex:3:14: not fully checked/);
   assert.match(stderr, /No findings in 1 file \(1 of them had nothing to check, 1 file not fully checked\)/);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { FrameLocator } from 'playwright-core';
-import { packageNeighbour } from './host/neighbour';
+import { packageGrammarExtension } from './host/neighbour';
 import { folder, install, story, workbench } from './window';
 
 /** Two findings with safe fixes. */
@@ -25,7 +25,7 @@ const step = story('alone', {
   },
 });
 
-function shown(): FrameLocator {
+function visibleWebview(): FrameLocator {
   return workbench.page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
 }
 
@@ -45,9 +45,9 @@ step('the Details and Changelog tabs have no dead link and no broken image', asy
     ['Changelog', '0.1.0'],
   ] as const) {
     await workbench.page.locator('.extension-editor .navbar').getByText(tab).click();
-    await shown().getByRole('heading', { name: heading }).waitFor();
+    await visibleWebview().getByRole('heading', { name: heading }).waitFor();
     // VS Code removes the target from a link or an image that it cannot resolve.
-    const dead = shown().locator('a:not([href^="https://"], #scroll-to-top), img:not([src^="https://"])');
+    const dead = visibleWebview().locator('a:not([href^="https://"], #scroll-to-top), img:not([src^="https://"])');
     assert.equal(await dead.count(), 0, tab);
     await workbench.picture(`extension ${tab}`);
   }
@@ -111,7 +111,7 @@ step('the second step fixes the example once, opens it if it is closed, and expl
   await fixed.waitFor();
   await closeUntitled();
   await press('Explain this bug');
-  await shown().getByRole('heading', { name: 'quorum-half-is-not-majority' }).waitFor();
+  await visibleWebview().getByRole('heading', { name: 'quorum-half-is-not-majority' }).waitFor();
   await closeTab('quorum-half');
 });
 
@@ -131,15 +131,15 @@ step('the third step inserts both kinds of snippet', async () => {
 step('the fourth step opens the wizard with its use cases', async () => {
   await openWalkthroughStep('design');
   await press('CAP Design Wizard');
-  await shown().getByRole('button', { name: 'Shopping cart' }).click();
-  await shown().getByRole('tab', { name: 'Decision' }).waitFor();
+  await visibleWebview().getByRole('button', { name: 'Shopping cart' }).click();
+  await visibleWebview().getByRole('tab', { name: 'Decision' }).waitFor();
   await closeTab('Design: Shopping cart');
 });
 
 step('the last step opens the simulator, and no button of the walkthrough is left untried', async () => {
   await openWalkthroughStep('drill');
   await press('Simulate a partition');
-  await shown().getByRole('heading', { level: 1 }).waitFor();
+  await visibleWebview().getByRole('heading', { level: 1 }).waitFor();
   await closeTab(/simulat/i);
   assert.deepEqual(
     [...pressed],
@@ -199,7 +199,7 @@ async function inspect(filter: { hasText: string; hasNotText: string }): Promise
 
 step("installing an extension with an Elixir grammar turns off Netsplit's highlighting", async () => {
   await inspect({ hasText: 'semantic token type', hasNotText: 'source.elixir' });
-  await install(packageNeighbour);
+  await install(packageGrammarExtension);
   // The grammar colours the parts of a module's name one by one; a semantic token would join them.
   await token('Leader').waitFor();
   await inspect({ hasText: 'source.elixir', hasNotText: 'semantic token type' });

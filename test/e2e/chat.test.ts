@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { shortMethod } from '../../design/assistant/method';
 import { labEnv, writeProject } from '../support/lab';
-import { design as shown } from './design-window';
-import { dialog, expand, runItem, slow } from './testing-view';
+import { designPage as shown } from './design-window';
+import { dialog, expand, labTimeout, runItem } from './testing-view';
 import { folder, story, workbench } from './window';
 
 const title = 'Investigate with the assistant';
@@ -79,7 +79,7 @@ step('the failure page prefills the chat with the race file and its steps', asyn
   await expand('polls.race.exs');
   await runItem('two votes at once');
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
-  await shown().getByRole('button', { name: title }).click(slow);
+  await shown().getByRole('button', { name: title }).click(labTimeout);
   const text = await takeChatInput();
   assert.match(text, /tally\.ex:23: \[race-not-serializable].*polls\.race\.exs:3: Race: two votes at once.*tally\.ex:24: 6\. .*## Method/s);
 });

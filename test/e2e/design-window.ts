@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { FrameLocator, Locator } from 'playwright-core';
 import { folder, workbench } from './window';
 
-export function design(): FrameLocator {
+export function designPage(): FrameLocator {
   return workbench.page.frameLocator('iframe.webview').frameLocator('iframe#active-frame');
 }
 
@@ -14,7 +14,7 @@ export function previewButton(name: 'Apply' | 'Discard'): Locator {
 }
 
 /** Waits until the workspace file contains `text`, and returns its content. */
-export async function fileWith(name: string, text: string): Promise<string> {
+export async function waitForFileText(name: string, text: string): Promise<string> {
   const file = path.join(folder, name);
   const read = () => (existsSync(file) ? readFileSync(file, 'utf8') : '');
   const changes = watch(folder, { recursive: true });

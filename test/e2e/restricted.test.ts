@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { drawPlainly, startBrowser } from './host/browser';
-import { packageNeighbour } from './host/neighbour';
+import { disableVisualEffects, startBrowser } from './host/browser';
+import { packageGrammarExtension } from './host/neighbour';
 import { createProfile } from './host/profile';
 import { installExtension, pageAddress, scratchFolder, startServer } from './host/server';
 import { workbenchOf } from './workbench';
@@ -18,7 +18,7 @@ test('in Restricted Mode diagnostics and quick fixes work, but races are refused
     'security.workspace.trust.startupPrompt': 'never',
     'security.workspace.trust.emptyWindow': false,
   });
-  await installExtension(packageNeighbour(scratch), profile);
+  await installExtension(packageGrammarExtension(scratch), profile);
   await installExtension(path.resolve('out/netsplit.vsix'), profile);
   const server = await startServer({ profile, asksForTrust: true });
   t.after(() => server.stop());
@@ -29,7 +29,7 @@ test('in Restricted Mode diagnostics and quick fixes work, but races are refused
   const context = await browser.newContext({ viewport: { width: 1280, height: 760 } });
   context.setDefaultTimeout(120_000);
   const page = await context.newPage();
-  await drawPlainly(page);
+  await disableVisualEffects(page);
   const workbench = workbenchOf(page);
   await page.goto(pageAddress(server, { folder }), { waitUntil: 'commit' });
   await page.locator('.explorer-folders-view').waitFor();

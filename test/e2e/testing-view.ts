@@ -6,7 +6,7 @@ export const dialog = () => workbench.page.locator('.monaco-dialog-box');
 export const problem = (text: string) => workbench.problems().filter({ hasText: text });
 
 /** A longer timeout for steps that wait on real nodes. */
-export const slow = { timeout: 240_000 };
+export const labTimeout = { timeout: 240_000 };
 
 export async function runItem(label: string): Promise<void> {
   await row(label).hover();

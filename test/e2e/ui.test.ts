@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, watch, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expand, snippet } from '../support/snippets';
-import { packageNeighbour } from './host/neighbour';
+import { packageGrammarExtension } from './host/neighbour';
 import { serverProcesses } from './host/processes';
 import type { Settings } from './host/profile';
 import { folder, install, story, workbench } from './window';
@@ -36,7 +36,7 @@ const step = story('ui', {
     writeFileSync(raftFile, '');
     mkdirSync(path.dirname(probeFile));
     writeFileSync(probeFile, '');
-    await install(packageNeighbour);
+    await install(packageGrammarExtension);
   },
 });
 
@@ -179,7 +179,7 @@ step('saving applies all safe fixes', async () => {
   await workbench.page.keyboard.press('Control+s');
   await workbench.line('_count, _leader').waitFor();
   const expected = votes.replace('Votes do', 'Votes do # Checked.').replaceAll('} =', ', _leader} =');
-  await written(votesFile, expected);
+  await waitForFileText(votesFile, expected);
 });
 
 step('a snippet names its module after the file, and Tab moves through its tab stops', async () => {
@@ -198,7 +198,7 @@ step('a snippet names its module after the file, and Tab moves through its tab s
   await page.keyboard.press('Control+s');
 
   const template = readFileSync('design/code/lease/fence.ex', 'utf8');
-  await written(fenceFile, `${template.replaceAll('MyApp.Thing', 'Inventory.Vault').trimEnd()} # The end.`);
+  await waitForFileText(fenceFile, `${template.replaceAll('MyApp.Thing', 'Inventory.Vault').trimEnd()} # The end.`);
 });
 
 step('ra-cluster mirrors the names that are typed into its tab stops', async () => {
@@ -216,7 +216,7 @@ step('ra-cluster mirrors the names that are typed into its tab stops', async () 
   await page.keyboard.type('orders');
   await page.keyboard.press('Escape');
   await page.keyboard.press('Control+s');
-  await written(raftFile, expand(snippet('ra-cluster'), 'lib/inventory/raft.ex', { my_app: 'inventory', my_cluster: 'orders' }));
+  await waitForFileText(raftFile, expand(snippet('ra-cluster'), 'lib/inventory/raft.ex', { my_app: 'inventory', my_cluster: 'orders' }));
 });
 
 step('configuration snippets are offered in config files but not in lib', async () => {
@@ -282,7 +282,7 @@ step('Restart Server brings the server back after repeated crashes', async () =>
 });
 
 /** Waits until a file has this text. */
-async function written(file: string, text: string): Promise<void> {
+async function waitForFileText(file: string, text: string): Promise<void> {
   const changes = watch(path.dirname(file));
   try {
     const limit = AbortSignal.timeout(60_000);

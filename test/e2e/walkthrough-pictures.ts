@@ -30,7 +30,7 @@ end
   'lib/inventory/seats.ex': '',
 };
 
-const small = { width: 720, height: 390 };
+const smallViewport = { width: 720, height: 390 };
 
 /** Width of a picture in pixels: sharp enough on a dense screen, and small enough to ship. */
 const pictureWidth = 800;
@@ -159,7 +159,7 @@ async function inWindow(
   const profile = createProfile(scratch, { ...settings, 'workbench.colorTheme': theme });
   await installExtension(vsix, profile);
   const server = await startServer({ profile });
-  const context = await browser.newContext({ viewport: small, deviceScaleFactor: 2 });
+  const context = await browser.newContext({ viewport: smallViewport, deviceScaleFactor: 2 });
   context.setDefaultTimeout(180_000);
   const workbench = workbenchOf(await context.newPage());
   try {
@@ -179,7 +179,7 @@ async function inWindow(
 
 /** Takes screenshots of the window below its title bar until two in a row are identical. */
 async function stableScreenshot(page: Page): Promise<Buffer> {
-  const { width, height } = page.viewportSize() ?? small;
+  const { width, height } = page.viewportSize() ?? smallViewport;
   const top = (await page.locator('.part.titlebar').boundingBox())?.height ?? 0;
   const take = () => page.screenshot({ clip: { x: 0, y: top, width, height: height - top }, animations: 'disabled' });
   let last = await take();

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
 import { format } from 'node:util';
-import { drawPlainly, startBrowser } from './host/browser';
+import { disableVisualEffects, startBrowser } from './host/browser';
 import { startWebServer } from './host/web';
 import type { Result } from './web/run';
 
@@ -20,7 +20,7 @@ test('in a browser', async (t) => {
   const browser = await startBrowser();
   t.after(() => browser.close());
   const page = await browser.newPage();
-  await drawPlainly(page);
+  await disableVisualEffects(page);
   const said: string[] = [];
   const ended = new Promise<void>((resolve, reject) => {
     const end = setTimeout(() => reject(new Error(`The tests did not end within ${limit} ms:\n${said.join('\n')}`)), limit);

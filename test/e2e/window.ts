@@ -8,7 +8,7 @@ import path from 'node:path';
 import test, { after } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser, ViewportSize } from 'playwright-core';
-import { drawPlainly, startBrowser } from './host/browser';
+import { disableVisualEffects, startBrowser } from './host/browser';
 import { serverProcesses } from './host/processes';
 import { createProfile, type Settings, writeSettings } from './host/profile';
 import { installExtension, pageAddress, type Server, scratchFolder, startServer } from './host/server';
@@ -27,7 +27,7 @@ export interface StoryOptions {
 /** Defines a test that continues from the previous step. On failure it saves a screenshot. */
 export type Step = (name: string, run: () => Promise<void>) => void;
 
-const limit = 120_000;
+const timeoutMs = 120_000;
 
 const scratch = scratchFolder();
 export const folder = path.join(scratch, 'inventory');
@@ -91,7 +91,7 @@ async function fill({ settings, empty, prepare }: StoryOptions): Promise<void> {
 }
 
 /** Resets the window to its initial layout. It opens the palette last, as a signal that the other commands have finished. */
-const tidyUp = {
+const resetKeybinding = {
   key: 'ctrl+alt+f12',
   command: 'runCommands',
   args: {
@@ -112,13 +112,13 @@ const saveAll = { key: 'ctrl+alt+f11', command: 'workbench.action.files.saveFile
 async function open(options: StoryOptions): Promise<void> {
   await close();
   await fill(options);
-  writeFileSync(path.join(profile.userData, 'User/keybindings.json'), JSON.stringify([tidyUp, saveAll]));
+  writeFileSync(path.join(profile.userData, 'User/keybindings.json'), JSON.stringify([resetKeybinding, saveAll]));
   await installExtension(path.resolve('out/netsplit.vsix'), profile);
   [server, browser] = await Promise.all([startServer({ profile }), startBrowser()]);
   const context = await browser.newContext({ viewport: options.viewport });
-  context.setDefaultTimeout(limit);
+  context.setDefaultTimeout(timeoutMs);
   const page = await context.newPage();
-  await drawPlainly(page);
+  await disableVisualEffects(page);
   workbench = workbenchOf(page);
   await page.goto(pageAddress(server, { folder }), { waitUntil: 'commit' });
   await page.locator('.explorer-folders-view').waitFor();
@@ -149,7 +149,7 @@ async function refreshFileSearch(): Promise<void> {
   const { page } = workbench;
   const marker = `marker-${++markers}`;
   const rows = page.locator('.quick-input-list .monaco-list-row');
-  const signal = AbortSignal.timeout(limit);
+  const signal = AbortSignal.timeout(timeoutMs);
   writeFileSync(path.join(folder, marker), '');
   for (let isListed = false; !isListed; signal.throwIfAborted()) {
     await page.keyboard.press('F1');
@@ -166,7 +166,7 @@ async function restartServer(): Promise<void> {
   const old = serverProcesses(process.pid);
   await workbench.run('Netsplit: Troubleshoot');
   await workbench.pick('Restart Server');
-  const signal = AbortSignal.timeout(limit);
+  const signal = AbortSignal.timeout(timeoutMs);
   while (serverProcesses(process.pid).every((id) => old.includes(id))) await delay(100, undefined, { signal });
 }
 

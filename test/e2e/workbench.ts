@@ -1,6 +1,6 @@
 /** A page object that drives VS Code's window with the keyboard and the mouse. */
 import type { Locator, Page } from 'playwright-core';
-import { keepPicture } from './host/browser';
+import { saveScreenshot } from './host/browser';
 
 /** A workbench in which a folder is open. */
 export interface Workbench {
@@ -47,7 +47,7 @@ export interface Workbench {
 }
 
 /** Calls `ask` up to four times, with growing timeouts. The first is short because VS Code often drops the first request. */
-async function insist(ask: (timeout: number) => Promise<void>, reset: () => Promise<void>): Promise<void> {
+async function withRetries(ask: (timeout: number) => Promise<void>, reset: () => Promise<void>): Promise<void> {
   for (let times = 1; ; times++) {
     try {
       return await ask(2500 * times ** 2);
@@ -64,7 +64,7 @@ export function workbenchOf(page: Page): Workbench {
   const rows = page.locator('.quick-input-list .monaco-list-row');
 
   /** Matches spaces with `\s`, because the editor renders them as non-breaking. */
-  const line = (text: string) => editor.locator('.view-line').filter({ hasText: new RegExp(escaped(text).replaceAll(' ', '\\s')) });
+  const line = (text: string) => editor.locator('.view-line').filter({ hasText: new RegExp(escapeRegExp(text).replaceAll(' ', '\\s')) });
 
   async function take(query: string, row: string): Promise<void> {
     await input.fill(query);
@@ -77,7 +77,7 @@ export function workbenchOf(page: Page): Workbench {
 
   // Retries with the status bar focused, because a webview that is still loading swallows key presses.
   const palette = () =>
-    insist(
+    withRetries(
       async (timeout) => {
         await page.keyboard.press('F1');
         await input.waitFor({ timeout });
@@ -93,7 +93,7 @@ export function workbenchOf(page: Page): Workbench {
   const hover = () => page.locator('.monaco-hover:visible');
 
   const point = (at: Locator, ...seen: readonly Locator[]) =>
-    insist(
+    withRetries(
       async (timeout) => {
         await at.hover({ force: true });
         for (const part of seen) await part.waitFor({ timeout });
@@ -107,7 +107,7 @@ export function workbenchOf(page: Page): Workbench {
   const action = (title: string) => page.locator('.action-widget .action', { hasText: title }).first();
 
   const quickFix = (title: string) =>
-    insist(async (timeout) => {
+    withRetries(async (timeout) => {
       await page.keyboard.press('Control+.');
       await action(title).waitFor({ timeout });
       await action(title).click({ timeout: 15_000 });
@@ -144,10 +144,10 @@ export function workbenchOf(page: Page): Workbench {
       await preview.getByRole('button', { name }).click();
       await preview.waitFor({ state: 'hidden' });
     },
-    picture: (name) => keepPicture(page, name),
+    picture: (name) => saveScreenshot(page, name),
   };
 }
 
-function escaped(text: string): string {
+function escapeRegExp(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }

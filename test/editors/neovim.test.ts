@@ -11,7 +11,7 @@ import { shapes, shapesProject } from '../support/edit-shapes';
 const rule = 'quorum-half-is-not-majority';
 
 /** The observations that `walkthroughScript` records. */
-interface Seen {
+interface NeovimObservations {
   readonly client: { readonly name: string; readonly root: string };
   readonly diagnostics: readonly {
     readonly code: string;
@@ -29,7 +29,7 @@ interface Seen {
 }
 
 /** Lua helpers for the driver scripts, which run as coroutines and wait for an event before each step. */
-const steps = `
+const luaHelpers = `
 local seen = {}
 local step
 local function resume(...)
@@ -68,7 +68,7 @@ end
 `;
 
 /** A Lua script that exercises diagnostics, hover and code actions, and records the results. */
-const drive = `${steps}
+const walkthroughScript = `${luaHelpers}
 step = coroutine.create(function()
   local source = vim.api.nvim_get_current_buf()
   diagnostics_until(function(found) return vim.tbl_contains(found, "${rule}") end)
@@ -108,7 +108,7 @@ resume()
 `;
 
 /** A Lua script that applies a suggestion in each file listed in `PLACES`, and saves it. */
-const takeAll = `${steps}
+const applySuggestionsScript = `${luaHelpers}
 vim.o.fixendofline = false
 vim.lsp.handlers["window/showMessage"] = function(_, message) table.insert(seen, message.message) end
 
@@ -174,7 +174,7 @@ test('Neovim, configured as the documentation says, shows findings, explains the
   const file = path.join(project, 'lib/inventory/quorum.ex');
   const before = readFileSync(file, 'utf8');
 
-  const seen = await inNeovim<Seen>(t, project, file, drive, { FIX: 'Require one more than half' });
+  const seen = await inNeovim<NeovimObservations>(t, project, file, walkthroughScript, { FIX: 'Require one more than half' });
   assert.equal(seen.client.name, 'netsplit');
   assert.equal(seen.client.root, project);
   assert.deepEqual(
@@ -205,7 +205,7 @@ test("suggestions applied in Neovim match the CLI's result byte for byte, and th
     const line = read(copy, file).split(at)[0]?.split('\n').length;
     assert.equal((await netsplit(['check', '--apply-suggestion', `${file}:${line}`], { cwd: copy })).status, 0);
   }
-  const messages = await inNeovim<readonly string[]>(t, project, 'mix.exs', takeAll, { PLACES: JSON.stringify(places) });
+  const messages = await inNeovim<readonly string[]>(t, project, 'mix.exs', applySuggestionsScript, { PLACES: JSON.stringify(places) });
   for (const file of Object.keys(shapesProject)) assert.equal(read(project, file), read(copy, file));
   assert.ok(messages.includes('Its default scope has to be running.'), messages.join('\n'));
 });

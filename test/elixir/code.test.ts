@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, describe } from 'node:test';
 import { codeOf } from '../../design/code/code';
-import { named, snakeCase } from '../../design/code/names';
+import { fillPlaceholders, snakeCase } from '../../design/code/names';
 import type { Recipe } from '../../design/code/recipe';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
@@ -16,14 +16,14 @@ import { elixirFiles, readSource } from './sources';
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-code-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-const here = (file: string) => path.resolve('test/elixir', file);
+const supportFile = (file: string) => path.resolve('test/elixir', file);
 const templates = path.resolve('design/code');
 
 /**
  * Writes all generated code and returns its paths. Each recipe gets its own folder and is named after its option and kind, e.g.
  * `MyApp.RaInventory`. Templates that only snippets use are named after their file.
  */
-function written(): readonly string[] {
+function writeGeneratedCode(): readonly string[] {
   const recipeFiles = (Object.keys(recipes) as OptionId[]).flatMap((option) =>
     Object.keys(recipes[option]).flatMap((kind) =>
       codeOf(option, kind, `${option} ${kind}`, { dependencies: [], files: new Map() }).files.map(
@@ -41,7 +41,12 @@ function written(): readonly string[] {
     const folderName = /\.exs$/.test(name) ? (/test/.test(name) ? 'test' : 'config') : 'lib';
     return known.has(text)
       ? []
-      : [[path.join(folder, folderName, name), named(text, 'my_app', 'MyApp', snakeCase(name.replace(/\..*/, '')) ?? '')] as const];
+      : [
+          [
+            path.join(folder, folderName, name),
+            fillPlaceholders(text, 'my_app', 'MyApp', snakeCase(name.replace(/\..*/, '')) ?? ''),
+          ] as const,
+        ];
   });
   const files = [...recipeFiles, ...others];
   for (const [file, text] of files) {
@@ -54,7 +59,7 @@ function written(): readonly string[] {
 let ebin: string | undefined;
 
 /** Checks and compiles the code, once, and returns the folder of its modules. */
-function compiled(): string {
+function compileOnce(): string {
   if (ebin) return ebin;
   const target = mkdtempSync(path.join(folder, 'ebin-'));
   const stubs = [
@@ -65,15 +70,15 @@ function compiled(): string {
     'stubs/phoenix_pubsub.ex',
     ...(raMissing() ? ['stubs/ra.ex'] : []),
   ];
-  const helpers = [...stubs.map(here), path.join(templates, 'partition/cluster.exs')];
-  elixir(folder, here('code/compile.exs'), target, ...helpers, '--', ...written());
+  const helpers = [...stubs.map(supportFile), path.join(templates, 'partition/cluster.exs')];
+  elixir(folder, supportFile('code/compile.exs'), target, ...helpers, '--', ...writeGeneratedCode());
   ebin = target;
   return ebin;
 }
 
-const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, compiled());
+const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, compileOnce());
 
-test('the code for every option compiles without a warning', () => void compiled());
+test('the code for every option compiles without a warning', () => void compileOnce());
 
 test('generated code is formatted under short and long names', () => {
   const target = mkdtempSync(path.join(folder, 'names-'));
@@ -84,24 +89,26 @@ test('generated code is formatted under short and long names', () => {
         for (const file of codeOf(option, kind, name, { app, dependencies: [], files: new Map([['mix.exs', '']]) }, { nodes: 5 }).files)
           files.set(file.text, `${app}-${option}-${kind}-${path.basename(file.path)}`);
   for (const [text, name] of files) writeFileSync(path.join(target, name), text);
-  elixir(folder, here('code/formatted.exs'), target, templates);
+  elixir(folder, supportFile('code/formatted.exs'), target, templates);
 });
 
 // These run concurrently because they mostly wait for elections and timeouts.
 describe('generated code at runtime', { concurrency: 2 }, () => {
   test('the code for :ra keeps its guarantees through partitions, kills and disk loss', withRa, () =>
-    passes(6, path.join(folder, 'ra-inventory/test/my_app/ra_inventory_partition_test.exs'), here('code/nodes_test.exs')),
+    passes(6, path.join(folder, 'ra-inventory/test/my_app/ra_inventory_partition_test.exs'), supportFile('code/nodes_test.exs')),
   );
 
-  test('the plain OTP code keeps its guarantees through partitions, kills and restarts', () => passes(12, here('code/otp_test.exs')));
+  test('the plain OTP code keeps its guarantees through partitions, kills and restarts', () =>
+    passes(12, supportFile('code/otp_test.exs')));
 
-  test('the code copes with nil, ids of any type, callbacks that raise and missing set-up', () => passes(21, here('code/inputs_test.exs')));
+  test('the code copes with nil, ids of any type, callbacks that raise and missing set-up', () =>
+    passes(21, supportFile('code/inputs_test.exs')));
 
-  test('ids, tokens, scores, keys and sessions work without a database', () => passes(6, here('code/kinds_test.exs')));
+  test('ids, tokens, scores, keys and sessions work without a database', () => passes(6, supportFile('code/kinds_test.exs')));
 
-  test('processes for each id or key start on their first call, on the right node', () => passes(7, here('code/keys_test.exs')));
+  test('processes for each id or key start on their first call, on the right node', () => passes(7, supportFile('code/keys_test.exs')));
 
   test('the code for Redis runs against a real server', { skip: (process.env.CI !== 'true' && redisMissing()) || false }, () =>
-    passes(13, here('code/redis_test.exs')),
+    passes(13, supportFile('code/redis_test.exs')),
   );
 });

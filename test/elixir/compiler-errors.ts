@@ -25,7 +25,7 @@ async function messagesOf(oracle: Oracle, example: string): Promise<readonly str
     const without = source
       .replace(new RegExp(`^ *(?:use|import|require) ${missing}\\b.*(?:(?<=,)\\n.*)*`, 'gm'), '')
       .replace(new RegExp(`%[\\w.]*\\b${struct}\\{`, 'g'), '%{');
-    if (without === source) return messages.map(withoutPlace);
+    if (without === source) return messages.map(normalizeMessage);
     source = without;
   }
 }
@@ -40,7 +40,7 @@ function asModule(example: string): string {
  * Strips the location from a message. Also normalizes "undefined function", which the compiler words differently as an error and as a
  * warning.
  */
-function withoutPlace(message: string): string {
+function normalizeMessage(message: string): string {
   const [first = ''] = message.replace(/(?:\*\* \(\w+\) )?\S*\.ex:\d*(?::\d+)?:? /g, '').split('\n');
   return /undefined function \S+/.exec(first)?.[0] ?? first.replace(/line \d+|\.ex:\d+/g, '');
 }

@@ -18,13 +18,13 @@ const scratch = mkdtempSync(path.join(tmpdir(), 'netsplit-doctor-'));
 let epmd: ChildProcess;
 let epmdPort: number;
 
-interface Running {
+interface WatchedProcess {
   readonly child: ChildProcess;
   /** Resolves with all output so far once it matches, or the process has exited. */
   until(pattern?: RegExp): Promise<string>;
 }
 
-function watch(child: ChildProcess): Running {
+function watch(child: ChildProcess): WatchedProcess {
   let output = '';
   let hasExited = false;
   const closed = once(child, 'close').then(() => (hasExited = true));
@@ -58,7 +58,7 @@ interface NodeOptions {
 }
 
 /** Starts a node that runs `options.code`, flushes the log and exits. */
-function node(t: TestContext, name: string, options: NodeOptions = {}): Running {
+function node(t: TestContext, name: string, options: NodeOptions = {}): WatchedProcess {
   const { code = ':ok', erl = '', short = false } = options;
   const flags = `+S 1 -start_epmd false -kernel inet_dist_use_interface {127,0,0,1} ${erl}`;
   const named = [short ? '--sname' : '--name', name, '--cookie', options.cookie ?? cookie];
@@ -73,7 +73,7 @@ function node(t: TestContext, name: string, options: NodeOptions = {}): Running 
 }
 
 /** A node that runs until the test ends. */
-async function server(t: TestContext, name: string, options: NodeOptions = {}): Promise<Running> {
+async function server(t: TestContext, name: string, options: NodeOptions = {}): Promise<WatchedProcess> {
   const running = node(t, name, { ...options, code: `${options.code ?? ''}\nIO.puts("ready")\nIO.read(:line)` });
   assert.match(await running.until(/^ready$/m), /^ready$/m);
   return running;
@@ -86,7 +86,7 @@ async function assertCause(log: string, id: string): Promise<void> {
 }
 
 /** Keeps a node alive for messages that other processes log later, which `Logger.flush/0` does not wait for. */
-const stay = 'IO.read(:line)';
+const keepAlive = 'IO.read(:line)';
 
 test('doctor recognises a cookie mismatch, a name in use and a port in use', async (t) => {
   const port = await freePort();
@@ -99,14 +99,14 @@ test('doctor recognises a cookie mismatch, a name in use and a port in use', asy
 });
 
 test('doctor recognises mixed short and long node names', async (t) => {
-  const short = node(t, 'short@localhost', { short: true, code: `Node.connect(:"long@127.0.0.1"); ${stay}` });
+  const short = node(t, 'short@localhost', { short: true, code: `Node.connect(:"long@127.0.0.1"); ${keepAlive}` });
   await assertCause(await short.until(/is illegal/), 'short-name-dials-long');
-  const long = node(t, 'long@127.0.0.1', { code: `Node.connect(:short@localhost); ${stay}` });
+  const long = node(t, 'long@127.0.0.1', { code: `Node.connect(:short@localhost); ${keepAlive}` });
   await assertCause(await long.until(/is illegal/), 'long-name-dials-short');
 });
 
 test('doctor recognises a node that connects to itself under another name', async (t) => {
-  const itself = node(t, 'self@host.invalid', { code: `Node.connect(:"self@127.0.0.1"); ${stay}` });
+  const itself = node(t, 'self@host.invalid', { code: `Node.connect(:"self@127.0.0.1"); ${keepAlive}` });
   await assertCause(await itself.until(/connection id for node .*\n/), 'host-part-differs');
 });
 
@@ -120,7 +120,7 @@ test('doctor recognises invalid node names and a missing epmd', async (t) => {
 test('doctor recognises a :global name that two nodes registered before connecting', async (t) => {
   const register = ':yes = :global.register_name(Shop.Leader, spawn(fn -> Process.sleep(:infinity) end))';
   const left = await server(t, 'left@127.0.0.1', { code: register });
-  const right = node(t, 'right@127.0.0.1', { code: `${register}; Node.connect(:"left@127.0.0.1"); ${stay}` });
+  const right = node(t, 'right@127.0.0.1', { code: `${register}; Node.connect(:"left@127.0.0.1"); ${keepAlive}` });
   await assertCause(await Promise.race([left, right].map(({ until }) => until(/Name conflict.*\n/))), 'registered-before-connecting');
 });
 
@@ -188,7 +188,7 @@ test('doctor recognises Mnesia diverging after a partition', async (t) => {
     Node.disconnect(east)
     receive do: ({:mnesia_system_event, {:mnesia_down, _}} -> :ok)
     Stream.repeatedly(fn -> Node.connect(east) end) |> Enum.find(& &1)
-    ${stay}`;
+    ${keepAlive}`;
   await assertCause(await node(t, 'west@127.0.0.1', { erl, code }).until(/inconsistent_database.*\n/), 'mnesia-diverged');
 });
 

@@ -81,8 +81,8 @@ async function disagreements(folder: string, files: readonly string[]): Promise<
     const { text } = readSource(folder, file);
     if (text.length > 2 ** 21 || (await oracle.parse(text)) !== undefined) continue;
     const facts = extract(file, text);
-    const theirs = viewOf(await oracle.quotedModules(text));
-    const ours = viewOf(definitionsIn(facts));
+    const theirs = kindsByName(await oracle.quotedModules(text));
+    const ours = kindsByName(definitionsIn(facts));
     const differences = [
       ...(facts.broken ? ['the facts are of broken source'] : []),
       ...[...theirs.keys()].filter((name) => !ours.has(name)).map((name) => `only Elixir: ${name}`),
@@ -98,7 +98,7 @@ async function disagreements(folder: string, files: readonly string[]): Promise<
 }
 
 /** Maps each module and function (with its arities) to the kinds of its clauses. One function may mix `def` and `defdelegate`. */
-function viewOf(definitions: readonly Definition[]): ReadonlyMap<string, readonly string[]> {
+function kindsByName(definitions: readonly Definition[]): ReadonlyMap<string, readonly string[]> {
   const minArities = new Map<string, number>();
   const kinds = new Map<string, string[]>();
   for (const { module, function: f } of definitions) {

@@ -93,7 +93,7 @@ function releaseOf(files: Files): string {
 }
 
 /** Boots the release and connects a second node to it. Returns the second node's output, or the first's if it fails to boot. */
-async function meeting(t: TestContext, files: Files, address: string): Promise<string> {
+async function bootAndConnect(t: TestContext, files: Files, address: string): Promise<string> {
   const release = releaseOf(files);
   const [deployment] = formationIn(files).deployments;
   const dials = deployment?.discovery[0]?.dials;
@@ -146,7 +146,7 @@ const cases = [
   ],
 ] as const;
 
-const corrected = {
+const correctedFiles = {
   '127.0.0.1': { ...kubernetes, ...script('name', '$RELEASE_NAME@$POD_IP') },
   '::1': { 'fly.toml': 'app = "shop"', ...script('name', '$RELEASE_NAME@$FLY_PRIVATE_IP', 'export ERL_AFLAGS="-proto_dist inet6_tcp"') },
 };
@@ -160,10 +160,10 @@ for (const [id, given, address, failure] of cases) {
       formationIn(faulty).contradictions.map((each) => each.id),
       [id],
     );
-    assert.match(await meeting(t, faulty, address), failure);
-    const fixed = { ...project, ...corrected[address] };
+    assert.match(await bootAndConnect(t, faulty, address), failure);
+    const fixed = { ...project, ...correctedFiles[address] };
     assert.deepEqual(formationIn(fixed).contradictions, []);
-    assert.match(await meeting(t, fixed, address), /connected: true/);
+    assert.match(await bootAndConnect(t, fixed, address), /connected: true/);
   });
 }
 

@@ -9,12 +9,12 @@ import { applyEdits, lineStarts } from '../../core/text/positions';
 import { directory, netsplit } from '../cli/netsplit';
 import { run } from './beam';
 
-const here = (file: string) => path.resolve('test/elixir/four-bugs', file);
+const supportFile = (file: string) => path.resolve('test/elixir/four-bugs', file);
 
 const support = mkdtempSync(path.join(tmpdir(), 'netsplit-four-bugs-'));
 after(() => rmSync(support, { recursive: true, force: true }));
 before(() => {
-  const files = [here('support.ex'), here('scenarios.ex'), path.resolve('design/code/partition/cluster.exs')];
+  const files = [supportFile('support.ex'), supportFile('scenarios.ex'), path.resolve('design/code/partition/cluster.exs')];
   run('elixirc', ['--warnings-as-errors', ...files], support);
 });
 

@@ -46,7 +46,7 @@ const blocks = [
 
 const inModule = (code: string) => `defmodule A do\n  before()\n${code.replace(/^/gm, '  ')}\n  later()\nend\n`;
 
-async function assertLaidOut(code: string): Promise<void> {
+async function assertMatchesFormatter(code: string): Promise<void> {
   const text = inModule(code);
   const changed = [{ start: text.indexOf('before()') + 'before()\n'.length, end: text.indexOf('\n  later()') }];
   const result = layout.layOut({ text, changed, marks: [] }, defaultWidth).text;
@@ -56,11 +56,11 @@ async function assertLaidOut(code: string): Promise<void> {
 
 for (const line of longLines) {
   test(`a long line breaks as mix format breaks it: ${line.split('\n')[0]}`, async () => {
-    for (let length = 30; length <= 64; length++) await assertLaidOut(line.replace('…', 'x'.repeat(length)));
+    for (let length = 30; length <= 64; length++) await assertMatchesFormatter(line.replace('…', 'x'.repeat(length)));
   });
 }
 
-for (const block of blocks) test(`blocks are laid out as mix format does: ${JSON.stringify(block)}`, () => assertLaidOut(block));
+for (const block of blocks) test(`blocks are laid out as mix format does: ${JSON.stringify(block)}`, () => assertMatchesFormatter(block));
 
 test('layout leaves unedited lines and multi-line strings unchanged', () => {
   const text = dedent(`

@@ -11,7 +11,7 @@ import { netsplit } from '../cli/netsplit';
 import { freePort } from '../support/free-port';
 import { withRa } from '../support/ra';
 import { run } from './beam';
-import { buildRelease, cookie, nodeName, printed } from './probe/release';
+import { buildRelease, cookie, nodeName, waitForOutput } from './probe/release';
 
 const doctor = (args: readonly string[], input = '') => netsplit(['doctor', ...args], { input, cwd: tmpdir() });
 const script = (await doctor(['--probe'])).stdout;
@@ -47,8 +47,8 @@ describe('a release with Mnesia and :ra', withRa, () => {
 
   test('the probe finds nothing on a healthy cluster, from a remote shell and by rpc in either kind of quotes', async () => {
     const shell = release.shell('a');
-    await printed(shell, `iex(${a})`);
-    const pasted = printed(shell, 'pasted: 2');
+    await waitForOutput(shell, `iex(${a})`);
+    const pasted = waitForOutput(shell, 'pasted: 2');
     shell.stdin?.write(`${script}\nIO.puts("pasted: #{1 + 1}")\n`);
     const outputs = [await pasted];
     for (const quote of ['"', "'"]) outputs.push(await release.sh('b', `${release.bin} rpc ${quote}${script}${quote}`));

@@ -18,24 +18,24 @@ const inputs = path.resolve('test/elixir/replication');
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-replication-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-const chosen = rules.filter(({ id, strict }) => /^(?:mnesia|ra|pg)-/.test(id) && !strict);
+const replicationRules = rules.filter(({ id, strict }) => /^(?:mnesia|ra|pg)-/.test(id) && !strict);
 const mix = extract('mix.exs', 'defmodule Bank.MixProject do\n  def project, do: [app: :bank]\nend\n');
 
 /** Applies the first edit of the first finding, until nothing is reported. */
-function fixed(text: string, rounds = 20): string {
+function applyAllEdits(text: string, rounds = 20): string {
   const file = extract('lib/example.ex', text);
   const context = { rpcWrappers: [], project: parsedProject({ facts: [mix, file] }) };
-  const [finding] = lint(file, { rules: chosen, context, levelOf: (rule) => rule.severity }).findings;
+  const [finding] = lint(file, { rules: replicationRules, context, levelOf: (rule) => rule.severity }).findings;
   if (!finding) return text;
   const next = finding.fix ? applyEdits(text, finding.fix.edits) : resultsOfSuggestions(finding, {}, text)[0]?.files[file.path];
   assert.ok(next && rounds > 0, `${finding.rule.id} remains in:\n${text}`);
-  return fixed(next, rounds - 1);
+  return applyAllEdits(next, rounds - 1);
 }
 
 function passes(name: string, tests: number): Promise<void> {
   const ebin = mkdtempSync(path.join(folder, name));
   const source = path.join(ebin, `${name}.ex`);
-  writeFileSync(source, fixed(readFileSync(path.join(inputs, `${name}.ex`), 'utf8')));
+  writeFileSync(source, applyAllEdits(readFileSync(path.join(inputs, `${name}.ex`), 'utf8')));
   run('elixirc', ['--warnings-as-errors', '-o', ebin, source, path.resolve('design/code/partition/cluster.exs')], ebin, {
     ERL_LIBS: raFolder,
   });

@@ -7,14 +7,14 @@ import { createHash } from 'node:crypto';
 import test, { after } from 'node:test';
 import { lint } from '../../core/lint/linter';
 import type { Example } from '../../core/lint/pages/page';
-import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
+import { applicableRulesIn, createPrefilter } from '../../core/lint/prefilter';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules';
 import { applyEdits } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
 import { rewrites, targetsOf } from '../support/rewrites';
 import { casesOf, isElixir, nameOf } from '../support/rule-cases';
-import { offerContextOf, outcomeOfFix, outcomeOfSuggestion, refusalText } from '../support/suggestions';
+import { outcomeOfFix, outcomeOfSuggestion, refusalText, suggestionContextOf } from '../support/suggestions';
 import { newCompilerErrors } from './compiler-errors';
 import { startOracle } from './oracle';
 
@@ -35,7 +35,7 @@ for (const rule of rules) {
       if (example.bad === undefined || !isElixir(example) || !(rule.fixable || rule.hasSuggestions)) continue;
 
       const bad = withoutCarets(example.bad);
-      const { file, findings } = linted(rule, example, bad);
+      const { file, findings } = lintExample(rule, example, bad);
       for await (const defect of defectsOfEdits(rule, example, bad, true)) defects.push(`${nameOf(example)}: ${defect}`);
       const targets = rule.last ? [] : targetsOf(rule, file, findings);
       for (const [kind, spellings] of Object.entries(rewrites)) {
@@ -67,21 +67,21 @@ function textsOf(example: Example): readonly (readonly [string, string])[] {
   return named.flatMap(([name, text]) => (text === undefined ? [] : [[name, text] as const]));
 }
 
-type Place = Pick<Example, 'path' | 'project'>;
+type ExampleLocation = Pick<Example, 'path' | 'project'>;
 
-function linted(rule: Rule, place: Place, text: string) {
-  const context = offerContextOf(place, text);
+function lintExample(rule: Rule, place: ExampleLocation, text: string) {
+  const context = suggestionContextOf(place, text);
   const source = context.sources.of(place.path, text);
-  const candidates = speakingIn(context.options.context.project, source, createPrefilter([rule])(text));
+  const candidates = applicableRulesIn(context.options.context.project, source, createPrefilter([rule])(text));
   const options = { ...context.options, rules: [rule], candidates, levelOf: () => rule.severity, strict: true };
   return { context, file: source.facts(), findings: lint(source.facts(), options).findings };
 }
 
-async function* defectsOfEdits(rule: Rule, place: Place, text: string, asksElixir: boolean): AsyncIterable<string> {
-  const { context, findings } = linted(rule, place, text);
+async function* defectsOfEdits(rule: Rule, place: ExampleLocation, text: string, asksElixir: boolean): AsyncIterable<string> {
+  const { context, findings } = lintExample(rule, place, text);
   const outcomes = findings.flatMap(({ fix, suggestions }) => [
     ...(fix ? [outcomeOfFix(fix, context)] : []),
-    ...(suggestions?.() ?? []).map((suggestion) => outcomeOfSuggestion(suggestion, { ...context, curing: [rule] })),
+    ...(suggestions?.() ?? []).map((suggestion) => outcomeOfSuggestion(suggestion, { ...context, targetFinding: [rule] })),
   ]);
   for (const outcome of outcomes) {
     counts.gated++;

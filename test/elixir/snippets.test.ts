@@ -10,7 +10,7 @@ import { assertPasses, elixir } from './beam';
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-snippets-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-const here = (file: string) => path.resolve('test/elixir', file);
+const supportFile = (file: string) => path.resolve('test/elixir', file);
 
 function write(file: string, text: string): string {
   const absolute = path.join(folder, file);
@@ -22,13 +22,20 @@ function write(file: string, text: string): string {
 /** Returns the folder of the compiled modules. */
 function compile(stubs: readonly string[], files: readonly string[]): string {
   const ebin = mkdtempSync(path.join(folder, 'ebin-'));
-  elixir(folder, here('snippets/compile.exs'), ebin, ...[...stubs, ...(raMissing() ? ['stubs/ra.ex'] : [])].map(here), '--', ...files);
+  elixir(
+    folder,
+    supportFile('snippets/compile.exs'),
+    ebin,
+    ...[...stubs, ...(raMissing() ? ['stubs/ra.ex'] : [])].map(supportFile),
+    '--',
+    ...files,
+  );
   return ebin;
 }
 
 // Every snippet gets module names of its own, so a call into another snippet is an undefined function. Only libraries and `MyApp.Repo` exist.
 test('every snippet is formatted, and compiles alone without a warning', () => {
-  const stubs = ['stubs', 'code/stubs'].flatMap((name) => readdirSync(here(name)).map((file) => `${name}/${file}`));
+  const stubs = ['stubs', 'code/stubs'].flatMap((name) => readdirSync(supportFile(name)).map((file) => `${name}/${file}`));
   const files = snippets.flatMap((one) =>
     filesOf(one).map(({ path: file, text }, option) => write(`${one.prefix}/${option}/${file}`, text)),
   );
@@ -38,7 +45,7 @@ test('every snippet is formatted, and compiles alone without a warning', () => {
   );
 });
 
-const typed = {
+const tabStopValues = {
   my_app: 'shop',
   'MyApp.Machine': 'Shop.Machine',
   'my_app@10.0.0.1': 'n2@127.0.0.2',
@@ -47,21 +54,23 @@ const typed = {
 };
 
 function moduleFile(file: string, prefix: string, more = {}): string {
-  return write(file, `${expand(snippet(prefix), file, { ...typed, ...more })}\n`);
+  return write(file, `${expand(snippet(prefix), file, { ...tabStopValues, ...more })}\n`);
 }
 
 function functions(prefixes: readonly string[], more = {}): string {
-  return prefixes.map((prefix) => indent(expand(snippet(prefix), '', { ...typed, ...more }), 2)).join('\n\n');
+  return prefixes.map((prefix) => indent(expand(snippet(prefix), '', { ...tabStopValues, ...more }), 2)).join('\n\n');
 }
 
 let application: string | undefined;
 
 /** Compiles an application made of snippets, wrapping function snippets in a `defmodule`. Returns its ebin folder, cached. */
-function shop(): string {
+function compileShop(): string {
   if (application) return application;
   const membership = ['ra-add-member', 'ra-remove-member', 'ra-query-stale'];
-  const raft = expand(snippet('ra-cluster'), 'lib/shop/raft.ex', { ...typed, my_cluster: 'orders' });
-  const configs = ['Raft', 'Store', 'Leases'].map((name) => expand(snippet('ra-config'), '', { ...typed, 'MyApp.Raft': `Shop.${name}` }));
+  const raft = expand(snippet('ra-cluster'), 'lib/shop/raft.ex', { ...tabStopValues, my_cluster: 'orders' });
+  const configs = ['Raft', 'Store', 'Leases'].map((name) =>
+    expand(snippet('ra-config'), '', { ...tabStopValues, 'MyApp.Raft': `Shop.${name}` }),
+  );
   const around = (name: string, code: string) => write(`lib/shop/${name.toLowerCase()}.ex`, `defmodule Shop.${name} do\n${code}\nend\n`);
   write('config/runtime.exs', `import Config\n\n${configs.join('\n\n')}\n`);
   application = compile(
@@ -81,23 +90,23 @@ function shop(): string {
       moduleFile('lib/shop/causal.ex', 'causal-delivery'),
       moduleFile('lib/shop/read_repair.ex', 'read-repair'),
       moduleFile('lib/shop/trace.ex', 'trace-correlation'),
-      here('snippets/replica.ex'),
+      supportFile('snippets/replica.ex'),
       moduleFile('test/support/shop/peer_cluster.exs', 'partition-cluster'),
     ],
   );
   return application;
 }
 
-const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, shop());
+const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, compileShop());
 
 // These run concurrently because they mostly wait for elections and timeouts.
 describe('snippets at runtime', { concurrency: 2 }, () => {
-  test('the snippets alone run a :ra cluster on three real nodes', withRa, () => passes(3, here('snippets/ra_test.exs')));
+  test('the snippets alone run a :ra cluster on three real nodes', withRa, () => passes(3, supportFile('snippets/ra_test.exs')));
 
-  test('leases, request ids and transactions behave as described', () => passes(4, here('snippets/local_test.exs')));
+  test('leases, request ids and transactions behave as described', () => passes(4, supportFile('snippets/local_test.exs')));
 
   test('CRDTs, causal delivery, read repair and trace correlation behave as described', () =>
-    passes(7, here('snippets/replication_test.exs')));
+    passes(7, supportFile('snippets/replication_test.exs')));
 
   test('partition-test passes as it is inserted', () => passes(1, moduleFile('test/shop/netsplit_test.exs', 'partition-test')));
 

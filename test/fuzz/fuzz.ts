@@ -20,7 +20,7 @@ import { parsedProject } from '../support/project';
 import { inManyFunctions, inOneFunction } from '../support/repeat';
 import { casesOf } from '../support/rule-cases';
 
-interface Work {
+interface FuzzJob {
   readonly paths: readonly string[];
   readonly first: number;
   /** The number of seeds to try, starting at `first`. If undefined, the worker runs until it is terminated. */
@@ -31,11 +31,11 @@ interface Work {
 type Report = { readonly seed: number; readonly defect?: string; readonly text?: string };
 
 /** An input counts as a hang if the worker sends no message for this long. */
-const patience = 60;
+const hangTimeoutSeconds = 60;
 const textsInCi = 60;
-const longest = 200_000;
+const maxTextLength = 200_000;
 /** A rule that exhausts its step budget on a text shorter than this has a defect. On longer texts that is expected. */
-const ordinary = 50_000;
+const ordinaryTextLength = 50_000;
 
 /** Returns the exit status: 1 if a defect was found. */
 async function fuzz(args: readonly string[]): Promise<number> {
@@ -46,7 +46,7 @@ async function fuzz(args: readonly string[]): Promise<number> {
   const paths = others.filter((arg) => !/^\d+$/.test(arg));
   const first = seed ?? (process.env.CI ? 0 : Math.floor(Math.random() * 1e9));
   const count = seed === undefined ? (process.env.CI ? textsInCi : undefined) : 1;
-  const work: Work = { paths, first, ...(count && { count }) };
+  const work: FuzzJob = { paths, first, ...(count && { count }) };
   const defects = new Map<string, Report>();
   let running: Report = { seed: first };
   let tried = 0;
@@ -63,12 +63,12 @@ async function fuzz(args: readonly string[]): Promise<number> {
       // Stop only between inputs. Otherwise an input that hangs at the deadline would count as passed.
       if (begins && performance.now() > deadline) return end();
       clearTimeout(waiting);
-      waiting = setTimeout(end, patience * 1000, 'hangs');
+      waiting = setTimeout(end, hangTimeoutSeconds * 1000, 'hangs');
       running = report;
       if (begins) tried++;
       else if (report.defect !== undefined && !defects.has(report.defect)) defects.set(report.defect, report);
     });
-    worker.on('error', (error) => end(`ends the process: ${placeOf(error)}`));
+    worker.on('error', (error) => end(`ends the process: ${errorSignature(error)}`));
     worker.on('exit', () => end());
   });
   await worker.terminate();
@@ -86,15 +86,15 @@ async function fuzz(args: readonly string[]): Promise<number> {
   return defects.size > 0 ? 1 : 0;
 }
 
-async function run({ paths, first, count = Number.POSITIVE_INFINITY }: Work): Promise<void> {
+async function run({ paths, first, count = Number.POSITIVE_INFINITY }: FuzzJob): Promise<void> {
   const extract = await createExtractor();
   const examples = rules.flatMap(casesOf).flatMap(({ bad, good }) => [bad, good].filter((text) => text !== undefined));
   const files = (await Promise.all(['examples', ...paths].map(elixirFilesAt))).flat();
-  const written = files.map(({ text }) => text).filter((text) => text.length < longest);
+  const written = files.map(({ text }) => text).filter((text) => text.length < maxTextLength);
   const texts = [...examples.map(withoutCarets), ...written];
   for (let seed = first; seed < first + count; seed++) {
     parentPort?.postMessage({ seed } satisfies Report);
-    const text = changed(texts, seed, extract);
+    const text = mutatedText(texts, seed, extract);
     // Send the text before analysing it: a hung worker cannot send it later, and the seed stops reproducing it once an example changes.
     parentPort?.postMessage({ seed, text } satisfies Report);
     for (const defect of defectsOf(text, extract)) parentPort?.postMessage({ seed, defect, text } satisfies Report);
@@ -102,12 +102,12 @@ async function run({ paths, first, count = Number.POSITIVE_INFINITY }: Work): Pr
 }
 
 /** Fragments to insert: half-typed syntax, and code that can blow up the data-flow analysis. */
-const pieces =
+const insertedFragments =
   'if |case |with |fn x -> |do\n|end\n|end)|(|)|[|]|{|}|%{|"|"""\n|#{|&|\\\\|\n|x = x + x\n| = |, | |> |4_000_000_000_000|:rpc.call(|defmodule A do\n|@a '.split(
     '|',
   );
 
-function changed(texts: readonly string[], seed: number, extract: Extract): string {
+function mutatedText(texts: readonly string[], seed: number, extract: Extract): string {
   const random = randomFrom(seed);
   const below = (limit: number): number => Math.floor(random() * limit);
   const one = <Item>(items: readonly Item[]): Item => items[below(items.length)] as Item;
@@ -118,7 +118,7 @@ function changed(texts: readonly string[], seed: number, extract: Extract): stri
     const [before, part, after] = [parts.slice(0, from), parts.slice(from, from + length), parts.slice(from + length)].map((p) =>
       p.join(''),
     );
-    const times = Math.min(one([2, 10, 100, 1000]), Math.ceil(longest / text.length));
+    const times = Math.min(one([2, 10, 100, 1000]), Math.ceil(maxTextLength / text.length));
     switch (below(7)) {
       case 0:
         text = `${before}${after}`;
@@ -127,7 +127,7 @@ function changed(texts: readonly string[], seed: number, extract: Extract): stri
         text = `${before}${part?.repeat(times)}${after}`;
         break;
       case 2:
-        text = `${before}${one(pieces).repeat(one([1, 1, 1, times]))}${part}${after}`;
+        text = `${before}${one(insertedFragments).repeat(one([1, 1, 1, times]))}${part}${after}`;
         break;
       case 3:
         text = `${before}${one(texts)}${after}`;
@@ -141,7 +141,7 @@ function changed(texts: readonly string[], seed: number, extract: Extract): stri
       default:
         text = inManyFunctions(text, times, extract);
     }
-    text = text.slice(0, longest);
+    text = text.slice(0, maxTextLength);
   }
   return text;
 }
@@ -161,16 +161,16 @@ function defectsOf(text: string, extract: Extract): readonly string[] {
     for (const finding of findings.slice(0, 5)) finding.suggestions?.();
     reviewProject({ project, name: 'shop', findings: [], textOf: () => text });
     return failures
-      .filter(({ error }) => text.length < ordinary || !(error instanceof OutOfSteps))
-      .map(({ rule, error }) => `${rule.id}: ${placeOf(error)}`);
+      .filter(({ error }) => text.length < ordinaryTextLength || !(error instanceof OutOfSteps))
+      .map(({ rule, error }) => `${rule.id}: ${errorSignature(error)}`);
   } catch (error) {
-    return [placeOf(error)];
+    return [errorSignature(error)];
   }
 }
 
-function placeOf(error: unknown): string {
+function errorSignature(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message).split('\n').slice(0, 2).join('') : String(error);
 }
 
 if (isMainThread) process.exitCode = await fuzz(process.argv.slice(2));
-else await run(workerData as Work);
+else await run(workerData as FuzzJob);

@@ -6,7 +6,7 @@ import { casesOf } from '../support/rule-cases';
 import { fromTests, project, type Result, run, statuses } from './run';
 
 /** Maps an example's title to the module to put it in and, if it is only a function body, the function head. */
-const homes: Readonly<Record<string, readonly [module: string, head?: string]>> = {
+const exampleModules: Readonly<Record<string, readonly [module: string, head?: string]>> = {
   'Two writes': ['Users', 'change_password(user, current, new)'],
   'A job after the commit': ['Orders', 'pay(id)'],
   'Marked as done before the work': ['Webhooks', 'handle(key, account, plan)'],
@@ -19,7 +19,7 @@ const rules = ['race-half-done', 'race-done-twice'];
 
 const examples = rules.flatMap((id) =>
   casesOf({ id }).map(({ title, bad, good }) => {
-    const [module, head] = homes[title] ?? assert.fail(`give "${title}" a module and a test`);
+    const [module, head] = exampleModules[title] ?? assert.fail(`give "${title}" a module and a test`);
     return { id, bad, good, module, head, path: `lib/${module.toLowerCase()}.ex` };
   }),
 );

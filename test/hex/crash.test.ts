@@ -7,13 +7,13 @@ import { fromTests, project, type Result, run, statusOf } from './run';
 
 const root = project('crashes');
 
-const ofCrashes = ({ findings }: Result) =>
+const crashFindings = ({ findings }: Result) =>
   findings
     .filter(({ rule }) => rule === 'race-half-done' || rule === 'race-done-twice')
     .map(({ path: file, range, severity, rule }) => `${file}:${range.start.line} ${severity} ${rule}`)
     .sort();
 
-const marked = (...files: readonly string[]) =>
+const annotatedFindings = (...files: readonly string[]) =>
   files
     .flatMap((file) =>
       readFileSync(path.join(root, file), 'utf8')
@@ -24,8 +24,8 @@ const marked = (...files: readonly string[]) =>
 
 test('jobs, mail and customers that a crash loses or duplicates are reported, and a saved race passes once fixed', async () => {
   const found = await fromTests(root, 1, '--save');
-  const expected = marked('lib/jobs.ex', 'lib/orders.ex');
-  assert.deepEqual(ofCrashes(found), expected, found.text);
+  const expected = annotatedFindings('lib/jobs.ex', 'lib/orders.ex');
+  assert.deepEqual(crashFindings(found), expected, found.text);
   const sound = ['Orders.register_with_key/1', 'Orders.place/0', 'ChargeByJob.perform/1', 'Backlog.perform/1'];
   const idle = ['Orders.pay_atomically/1', 'Orders.look_up/1', 'ChargeOnce.perform/1'];
   assert.deepEqual(
@@ -45,5 +45,5 @@ test('jobs, mail and customers that a crash loses or duplicates are reported, an
   );
   const again = await run(root, ['race', ...found.saved.filter((name) => name.includes('_crash')), 'test/netsplit/written.race.exs'], 1);
   assert.deepEqual([statusOf(again, 'Jobs.Charge.'), statusOf(again, 'written')], ['passed', 'failed'], again.text);
-  assert.equal(ofCrashes(again).length, expected.filter((line) => !line.includes(' info ')).length - 1, again.text);
+  assert.equal(crashFindings(again).length, expected.filter((line) => !line.includes(' info ')).length - 1, again.text);
 });

@@ -20,7 +20,7 @@ async function drill(root: string, args: readonly string[], expected: number, mo
   return stdout;
 }
 
-const starting = (...children: readonly string[]) => ({
+const applicationWith = (...children: readonly string[]) => ({
   'lib/application.ex': `defmodule Shop.Application do
     def start(_, _), do: Supervisor.start_link([Shop.Repo, ${children.join(', ')}], strategy: :one_for_one)
   end`,
@@ -42,7 +42,7 @@ const poller = (pauseMs: number, timeoutMs: number) => ({
 });
 
 test('a database cut passes with Oban and with a process that crashes and recovers', withOban, async () => {
-  const root = writeProject({ ...starting(oban, 'Shop.Poller'), ...poller(2000, 5000) }, project('oban', 'items', 'drill'));
+  const root = writeProject({ ...applicationWith(oban, 'Shop.Poller'), ...poller(2000, 5000) }, project('oban', 'items', 'drill'));
   renameSync(path.join(root, 'priv/repo/migrations/1_oban.exs'), path.join(root, 'priv/repo/migrations/2_oban.exs'));
   const flags = ['--write', 'Shop.Ledger.add(i)', '--observe', 'Shop.Ledger.all()', '--history', 'history.json'];
   assert.match(await drill(root, [...cut, '--repeat', '3', ...flags], 0), /passed +database-cut/);
@@ -63,7 +63,7 @@ test("a database cut targets the lock holder, works over a Unix socket, and repo
     if System.get_env("NETSPLIT_NODE") == "b", do: Postgrex.query!(connection, "SELECT pg_advisory_lock(1)", [])
   end}`;
   const config = { 'config/more.exs': `import Config\nconfig :shop, Shop.Repo, socket_dir: "${directory}"` };
-  const root = writeProject({ ...config, ...starting(lock, 'Shop.Poller'), ...poller(50, 1000) }, project());
+  const root = writeProject({ ...config, ...applicationWith(lock, 'Shop.Poller'), ...poller(50, 1000) }, project());
   assert.match(await drill(root, cut, 1, postgres.env), /drill-application-exits.*node b is cut from the database/);
 });
 
@@ -84,6 +84,6 @@ for (const [option, kind] of [
     const own = files.filter((file) => /^(?:lib|priv|test)\//.test(file.path) && !file.path.includes('oban'));
     const children = (recipe.children ?? []).map((child) => (child.startsWith('{Oban') ? oban : child.replaceAll('MyApp', 'Shop')));
     const root = option === 'oban' ? project('oban') : project();
-    writeProject({ ...Object.fromEntries(own.map((file) => [file.path, file.text])), ...starting(...children) }, root);
+    writeProject({ ...Object.fromEntries(own.map((file) => [file.path, file.text])), ...applicationWith(...children) }, root);
     assert.match(await drill(root, option === 'oban' ? ['--repeat', '3'] : [], 0), /passed +database-cut/);
   });

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { writeProject } from '../support/lab';
-import { release } from '../support/lab-versions';
-import { places, project, run } from './run';
+import { commitAndTag } from '../support/lab-versions';
+import { findingSummaries, project, run } from './run';
 
 const receipts = (inserts: string, ...accepts: string[]) => `defmodule Shop.Receipt do
   use Oban.Worker
@@ -28,7 +28,7 @@ const migration = (name: string, body: string) => `defmodule ${name} do\n  use E
 
 test('a deploy drill fails on a dropped column and changed job args, and passes for a backward-compatible release', async () => {
   const root = project('oban');
-  release(
+  commitAndTag(
     'v1',
     {
       '.gitignore': 'deps\n_build\n',
@@ -51,7 +51,7 @@ test('a deploy drill fails on a dropped column and changed job args, and passes 
   writeProject({ [change]: migration('Change', 'alter table(:notes) do\nadd :pinned, :boolean\nremove :colour\nend') }, root);
   const result = await run(root, args, 1);
   assert.deepEqual(
-    places(result).sort(),
+    findingSummaries(result).sort(),
     ['error drill-versions-clash lib/note.ex', 'error drill-versions-clash lib/receipt.ex'],
     result.text,
   );

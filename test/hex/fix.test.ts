@@ -5,22 +5,22 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { raceAnswer } from '../../cli/src/assistant/race-answer';
-import { filesOf } from '../../cli/src/race/fix/write';
+import { mergeEditedFiles } from '../../cli/src/race/fix/write';
 import { planFromTests, race as raceInLab } from '../../lab/index';
 import type { RaceReport } from '../../lab/race/result';
 import { labEnv } from '../support/lab';
 import { netsplit } from '../support/race';
-import { changesOf, treeOf } from './project';
+import { changesOf, snapshotTree } from './project';
 import { env, fromTests, project } from './run';
 
 const race = (root: string, ...args: string[]) => netsplit(root, ['race', '--from-tests', ...args], { env });
 
 test('--diff prints a patch with a lock and an index, after which the races pass', async () => {
   const root = project('items', 'lost-update', 'carts');
-  const before = treeOf(root);
+  const before = snapshotTree(root);
   const { status, stdout, stderr } = await race(root, '--diff', '--output-file', 'json:_build/report.json');
   assert.equal(status, 1, stderr);
-  assert.deepEqual(changesOf(before, treeOf(root)), ['_build/report.json']);
+  assert.deepEqual(changesOf(before, snapshotTree(root)), ['_build/report.json']);
   assert.match(stdout, /FOR UPDATE/, stderr);
   assert.match(stdout, /^--- \/dev\/null\n\+\+\+ b\/priv\/repo\/migrations\/\d+_\w+\.exs\n[\s\S]*unique_index\(:carts/m, stderr);
   assert.match(stderr, /duplicates/);
@@ -49,11 +49,11 @@ test('--fix leaves a suppressed finding alone, and writes nothing if a file chan
   assert.match(refused.stderr, /lib\/stock\.ex: has changed since the run began, so no file was changed/);
   assert.equal(readFileSync(stock, 'utf8'), `${text}# saved\n`);
 
-  const before = treeOf(root);
+  const before = snapshotTree(root);
   const fixed = await race(root, '--fix');
   assert.equal(fixed.status, 0, fixed.stderr);
   assert.match(fixed.stdout, /^Fixed lib\/stock\.ex:5: [\s\S]*^Fixed 1 finding in 1 file\. No other failure \(1 suppressed\)[.;]/m);
-  assert.deepEqual(changesOf(before, treeOf(root)), ['lib/stock.ex']);
+  assert.deepEqual(changesOf(before, snapshotTree(root)), ['lib/stock.ex']);
 });
 
 test('a unique index fix is proven on SQLite', async () => {
@@ -68,7 +68,7 @@ test('an edit does not abort the transaction of a caller that ignores its error'
 
 test('a transaction edit around a branch that no race ran is shown but not applied', async () => {
   const root = project('items', 'untested-branch');
-  const before = treeOf(root);
+  const before = snapshotTree(root);
   const { status, stdout, stderr } = await race(
     root,
     'test/orders_test.exs',
@@ -78,7 +78,7 @@ test('a transaction edit around a branch that no race ran is shown but not appli
     'json:_build/report.json',
   );
   assert.equal(status, 1, stderr);
-  assert.deepEqual(changesOf(before, treeOf(root)), ['_build/report.json']);
+  assert.deepEqual(changesOf(before, snapshotTree(root)), ['_build/report.json']);
   assert.match(stdout, /Not applied: [\s\S]*\+.*FOR UPDATE[\s\S]*Not proven: .*`Task.await` at lib\/audit.ex:6/);
   const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
   assert.match(answer, /lib\/audit.ex:6[\s\S]*^Not proven, so ask the user[\s\S]*^\+.*FOR UPDATE/m);
@@ -110,5 +110,5 @@ test('an edit is dropped if a later one also fixes its race', async () => {
       ['proven', []],
     ],
   );
-  assert.deepEqual(filesOf(fixes), [{ path: file, before: original, after: locked(original, codes.sell) }]);
+  assert.deepEqual(mergeEditedFiles(fixes), [{ path: file, before: original, after: locked(original, codes.sell) }]);
 });

@@ -9,14 +9,14 @@ import { temporaryDirectory } from '../support/lab';
 import { fetchRa, withRa } from '../support/ra';
 import { startRedis } from '../support/redis';
 import { copyLayers, copyLibraries } from './project';
-import { env, fromTests, libraries, places, project, run, statuses, statusOf } from './run';
+import { env, findingSummaries, fromTests, libraries, project, run, statuses, statusOf } from './run';
 
 test('a lost update fails, and so does its saved race until the row is locked', async () => {
   const root = project('items', 'lost-update');
   const found = await fromTests(root, 1, '--save');
-  assert.deepEqual(places(found), ['error race-not-serializable lib/stock.ex'], found.text);
+  assert.deepEqual(findingSummaries(found), ['error race-not-serializable lib/stock.ex'], found.text);
   assert.equal(found.saved.length, 1, found.text);
-  assert.deepEqual(places(await run(root, ['race', ...found.saved], 1)), places(found));
+  assert.deepEqual(findingSummaries(await run(root, ['race', ...found.saved], 1)), findingSummaries(found));
 
   copyLayers(['lost-update-fixed'], root);
   assert.deepEqual(statuses(await run(root, ['race', ...found.saved], 0)), ['passed']);
@@ -26,7 +26,7 @@ test('a lost update fails, and so does its saved race until the row is locked', 
 
 test('two people who both redeem a single-use voucher are an error', async () => {
   const result = await fromTests(project('both-win'), 1);
-  assert.deepEqual(places(result), ['error race-not-serializable lib/both_win.ex'], result.text);
+  assert.deepEqual(findingSummaries(result), ['error race-not-serializable lib/both_win.ex'], result.text);
 });
 
 test('a finding points at the stale check, not at the atomic update after it', async () => {
@@ -49,7 +49,7 @@ test('a write in raw SQL is raced, also behind a comment, in a function and in a
 
 test('a table that the setup creates in the schema of a tenant is compared', async () => {
   const result = await run(project('items', 'schema-for-each-tenant'), ['race'], 1);
-  assert.deepEqual(places(result), ['error race-not-serializable lib/tenants.ex'], result.text);
+  assert.deepEqual(findingSummaries(result), ['error race-not-serializable lib/tenants.ex'], result.text);
 });
 
 test('a constraint in the second --migrations-path of an alias prevents the race', async () => {
@@ -62,7 +62,7 @@ test('a Repo whose :priv is outside priv/ is migrated', async () => {
   mkdirSync(path.join(root, 'test/support'));
   renameSync(path.join(root, 'priv/repo'), path.join(root, 'test/support/repo'));
   const result = await fromTests(root, 1);
-  assert.deepEqual(places(result), ['error race-not-serializable lib/stock.ex'], result.text);
+  assert.deepEqual(findingSummaries(result), ['error race-not-serializable lib/stock.ex'], result.text);
 });
 
 test("with Oban's testing: :manual a unique job passes, and a job that is looked up first fails", async () => {

@@ -6,7 +6,7 @@ import test from 'node:test';
 import { copyLayers } from './project';
 import { fromTests, project, type Result, run, statuses, statusOf } from './run';
 
-const broken = {
+const expectedFailures = {
   'Shop.Nudges.nudge/1': /^error .*differently on two nodes/,
   'Shop.Tills.add/1': /^error .*one of two updates of `orders.total` is lost/,
   'Shop.Twice.charge_in_task/1': /^error .*two calls of `Shop.BankMock.charge\/2` where any serial order makes one/,
@@ -17,19 +17,19 @@ const broken = {
   'Shop.Twice.remind/1': /^warning .*two mails where any serial order sends one/,
   'Shop.Twice.ship/1': /^error .*two `POST carrier.test\/v1\/orders\/:id\/labels` requests/,
 };
-const sound = ['with_key', 'claim_first', 'unique_job', 'locked', 'harmless_then_index', 'buy', 'declined', 'takes_back'];
+const correctFunctions = ['with_key', 'claim_first', 'unique_job', 'locked', 'harmless_then_index', 'buy', 'declined', 'takes_back'];
 
 function assertBroken({ findings, text }: Result): void {
   const lines = findings.map(({ severity, message }) => `${severity} ${message}`);
-  for (const [name, pattern] of Object.entries(broken)) assert.match(lines.find((line) => line.includes(name)) ?? text, pattern);
-  assert.equal(lines.length, Object.keys(broken).length, text);
+  for (const [name, pattern] of Object.entries(expectedFailures)) assert.match(lines.find((line) => line.includes(name)) ?? text, pattern);
+  assert.equal(lines.length, Object.keys(expectedFailures).length, text);
 }
 
 test('an effect that happens twice fails, and so does its saved race until the code is fixed', async () => {
   const root = project('outside');
   const found = await fromTests(root, 1, '--no-crashes', '--save');
   assertBroken(found);
-  for (const name of sound) assert.equal(statusOf(found, `Shop.Sound.${name}/`), 'passed', name);
+  for (const name of correctFunctions) assert.equal(statusOf(found, `Shop.Sound.${name}/`), 'passed', name);
   assert.match(
     found.scenarios.find(({ name }) => name.includes('compensates'))?.reason ?? '',
     /uses the mock Shop.BankMock.refund\/1, for which its test gave no answer/,
@@ -44,7 +44,7 @@ test('an effect that happens twice fails, and so does its saved race until the c
   const fixed = await run(root, ['race', ...saved], 0);
   assert.deepEqual(
     statuses(fixed),
-    Object.keys(broken).map(() => 'passed'),
+    Object.keys(expectedFailures).map(() => 'passed'),
     fixed.text,
   );
 });

@@ -5,10 +5,10 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import type { Lab } from '../../lab/lab';
-import { labEnv, mixExs, stateOf, writeProject } from '../support/lab';
+import { directorySnapshot, labEnv, mixExs, writeProject } from '../support/lab';
 import { migration } from '../support/lab-database';
-import { inDrillLab, release } from '../support/lab-versions';
-import { changesOf, treeOf } from './project';
+import { commitAndTag, inDrillLab } from '../support/lab-versions';
+import { changesOf, snapshotTree } from './project';
 import { env, project } from './run';
 
 const ignored = { '.gitignore': '_build\ndeps\n' };
@@ -21,7 +21,7 @@ async function bootBoth(lab: Lab, ref: string) {
 
 test('both versions share a database with the old schema, and new migrations run against its data', async (t) => {
   const table = migration('Notes', 'CREATE TABLE notes (text text)');
-  const root = release('v1', { ...ignored, 'priv/repo/migrations/1_notes.exs': table }, project());
+  const root = commitAndTag('v1', { ...ignored, 'priv/repo/migrations/1_notes.exs': table }, project());
   writeProject({ 'priv/repo/migrations/2_author.exs': migration('Author', 'ALTER TABLE notes ADD author text NOT NULL') }, root);
   await inDrillLab(root, { ...env, MIX_ENV: 'test' }, async (lab) => {
     const { group, old, now } = await bootBoth(lab, 'v1');
@@ -40,7 +40,7 @@ test("an umbrella's old version builds with its own dependencies, once the comma
     [`${folder}/mix.exs`]: mixExs(name.toLowerCase()),
     [`${folder}/lib/value.ex`]: `defmodule ${name} do\ndef value, do: ${value}\ndef closure, do: fn -> __DIR__ end\nend`,
   });
-  const [locked, outside] = [release('v1', library('Locked', 1)), writeProject(library('Outside', 0))];
+  const [locked, outside] = [commitAndTag('v1', library('Locked', 1)), writeProject(library('Outside', 0))];
   const deps = (tag: string, more = '') =>
     mixExs('umbrella', {
       project: `apps_path: "apps", deps: [{:locked, git: "${locked}", tag: "${tag}"}, {:outside, path: "${outside}"}, {:inside, path: "../inside"}, ${more}]`,
@@ -54,22 +54,23 @@ test("an umbrella's old version builds with its own dependencies, once the comma
   });
   const root = path.join(top, 'main');
   shell(root, 'mix deps.get');
-  release('v1', {}, top);
-  release('v1.1', library('Child', 11, 'main/apps/child'), top);
-  release('v2', library('Locked', 2), locked);
+  commitAndTag('v1', {}, top);
+  commitAndTag('v1.1', library('Child', 11, 'main/apps/child'), top);
+  commitAndTag('v2', library('Locked', 2), locked);
   rmSync(path.join(top, 'gone'), { recursive: true });
   writeProject({ ...library('Inside', 2, 'inside'), 'main/mix.exs': deps('v2') }, top);
   shell(root, 'mix deps.get');
-  release('broken', { 'main/apps/child/lib/value.ex': 'defmodule' }, top);
-  const later = `{:later, git: "${release('v1', library('Later', 2))}"}`;
+  commitAndTag('broken', { 'main/apps/child/lib/value.ex': 'defmodule' }, top);
+  const later = `{:later, git: "${commitAndTag('v1', library('Later', 2))}"}`;
   writeProject({ ...library('Child', 2, 'apps/child'), ...library('Added', 2, 'apps/added'), 'mix.exs': deps('v2', later) }, root);
   shell(root, 'mix deps.get && mix compile');
-  const before = treeOf(top);
+  const before = snapshotTree(top);
 
   const refusal = await inDrillLab(root, env, (lab) => lab.previous('v1').then(String, String));
   shell(root, /another mix.lock.* Run `(.*)`/.exec(refusal)?.[1] ?? assert.fail(refusal));
   const values = 'for m <- [Child, Inside, Locked, Outside, Gone, Added], do: Code.ensure_loaded?(m) && m.value()';
-  const compiled = async (lab: Lab, ref: string) => stateOf(path.join((await lab.previous(ref)).project.build, 'lib/locked/ebin'));
+  const compiled = async (lab: Lab, ref: string) =>
+    directorySnapshot(path.join((await lab.previous(ref)).project.build, 'lib/locked/ebin'));
   const first = await inDrillLab(root, env, async (lab) => {
     const { old, now } = await bootBoth(lab, 'v1');
     await assert.rejects(lab.previous('broken'), /the version at `broken` does not compile.*value\.ex/s);
@@ -81,5 +82,5 @@ test("an umbrella's old version builds with its own dependencies, once the comma
     assert.equal(await (await bootBoth(lab, 'v1.1')).old.eval(values), '[11, 1, 1, 0, 1, false]');
     assert.deepEqual(await compiled(lab, 'v1.1'), first);
   });
-  assert.deepEqual(changesOf(before, treeOf(top)), []);
+  assert.deepEqual(changesOf(before, snapshotTree(top)), []);
 });

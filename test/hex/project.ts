@@ -32,13 +32,13 @@ function mix(cwd: string, task: string, failure: string): void {
 export function prepareLibraries(): string {
   const lender = process.env.NETSPLIT_HEX_PROJECT;
   const root = lender ? temporaryDirectory() : path.resolve('out/test/hex-libraries');
-  const remedy = 'NETSPLIT_HEX_PROJECT to a Mix project that has fetched the dependencies of test/hex/projects/libraries/mix.exs.';
+  const advice = 'NETSPLIT_HEX_PROJECT to a Mix project that has fetched the dependencies of test/hex/projects/libraries/mix.exs.';
   // Ash reads its configuration when it is compiled.
   copyLayers(['shop', 'ash-actions', 'libraries'], root);
-  if (!lender) mix(root, 'deps.get', `The libraries cannot be fetched. Install Hex (mix local.hex) and go online, or set ${remedy}`);
+  if (!lender) mix(root, 'deps.get', `The libraries cannot be fetched. Install Hex (mix local.hex) and go online, or set ${advice}`);
   else if (['deps', 'mix.lock'].every((name) => existsSync(path.join(lender, name)))) copyLibraries(lender, root);
-  else throw new Error(`${lender} lacks deps or mix.lock. Set ${remedy}`);
-  mix(root, 'deps.loadpaths', lender ? `The libraries of ${lender} cannot be used. Set ${remedy}` : 'The libraries do not compile.');
+  else throw new Error(`${lender} lacks deps or mix.lock. Set ${advice}`);
+  mix(root, 'deps.loadpaths', lender ? `The libraries of ${lender} cannot be used. Set ${advice}` : 'The libraries do not compile.');
   return root;
 }
 
@@ -52,13 +52,13 @@ export function createProject(libraries: string, layers: readonly string[]): str
 }
 
 /** Maps each relative path below `root` to a fingerprint, for detecting changes. Symlinks are not followed. */
-export function treeOf(root: string, folder = ''): ReadonlyMap<string, string> {
+export function snapshotTree(root: string, folder = ''): ReadonlyMap<string, string> {
   const entries = readdirSync(path.join(root, folder)).flatMap((child): [string, string][] => {
     const name = path.join(folder, child);
     const file = path.join(root, name);
     const stats = lstatSync(file);
     if (stats.isSymbolicLink()) return [[name, `link ${readlinkSync(file)}`]];
-    if (stats.isDirectory()) return [[name, `folder ${stats.mode}`], ...treeOf(root, name)];
+    if (stats.isDirectory()) return [[name, `folder ${stats.mode}`], ...snapshotTree(root, name)];
     return [[name, `file ${stats.mode} ${stats.mtimeMs} ${createHash('sha1').update(readFileSync(file)).digest('hex')}`]];
   });
   return new Map(entries);

@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../support/lab';
 import { psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 import { netsplit } from '../support/race';
-import { changesOf, createProject, hexEnv, prepareLibraries, treeOf } from './project';
+import { changesOf, createProject, hexEnv, prepareLibraries, snapshotTree } from './project';
 
 interface Report {
   readonly findings: readonly { rule: string; severity: string; path: string; message: string; range: { start: { line: number } } }[];
@@ -26,11 +26,11 @@ export const project = (...layers: readonly string[]) => createProject(libraries
 /** Runs the command, and checks its exit status and that it leaves nothing but what `--save` writes. */
 export async function run(root: string, args: readonly string[], expectedStatus: number) {
   const file = path.join(temporaryDirectory(), 'report.json');
-  const before = treeOf(root);
+  const before = snapshotTree(root);
   const { status, stdout, stderr } = await netsplit(root, [...args, '--verbose', '--output-file', `json:${file}`], { env });
   const text = `${stdout}${stderr}`;
   const isSaved = (name: string) => args.includes('--save') && !before.has(name) && name.startsWith('test/netsplit');
-  const changes = changesOf(before, treeOf(root));
+  const changes = changesOf(before, snapshotTree(root));
   assert.deepEqual(
     changes.filter((name) => !isSaved(name)),
     [],
@@ -49,7 +49,7 @@ export type Result = Awaited<ReturnType<typeof run>>;
 
 export const statuses = ({ scenarios }: Result) => scenarios.map(({ status }) => status);
 export const statusOf = ({ scenarios }: Result, call: string) => scenarios.find(({ name }) => name.includes(call))?.status;
-export const places = ({ findings }: Result) => findings.map(({ severity, rule, path }) => `${severity} ${rule} ${path}`);
+export const findingSummaries = ({ findings }: Result) => findings.map(({ severity, rule, path }) => `${severity} ${rule} ${path}`);
 
 export function isBefore(library: string, version: string): boolean {
   const locked = new RegExp(`:hex, :${library}, "(.*?)"`).exec(readFileSync(path.join(libraries, 'mix.lock'), 'utf8'))?.[1] ?? '';

@@ -6,18 +6,18 @@ import test from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { temporaryDirectory } from '../support/lab';
 import { netsplit } from '../support/race';
-import { changesOf, copyLayers, treeOf } from './project';
-import { env, fromTests, places, project, run, statuses } from './run';
+import { changesOf, copyLayers, snapshotTree } from './project';
+import { env, findingSummaries, fromTests, project, run, statuses } from './run';
 
 /** Writes a stand-in for the user's database. Any use is noticed: SQLite cannot open it, and `run` checks that it is unchanged. */
-const plant = (directory: string, name: string) => writeFileSync(path.join(directory, name), 'the rows of the user');
+const writeDecoyDatabase = (directory: string, name: string) => writeFileSync(path.join(directory, name), 'the rows of the user');
 
 test('races and crashes are found from the tests, and a saved lost update passes after its fix', async () => {
   const root = project('sqlite');
-  plant(root, 'shop_test.db');
+  writeDecoyDatabase(root, 'shop_test.db');
   const found = await fromTests(root, 1, '--save');
   assert.deepEqual(
-    places(found),
+    findingSummaries(found),
     [
       'error race-not-serializable lib/faulty.ex',
       'error race-not-serializable lib/faulty.ex',
@@ -32,7 +32,7 @@ test('races and crashes are found from the tests, and a saved lost update passes
 
   const saved = (pattern: RegExp) => found.saved.filter((name) => pattern.test(name));
   const again = await run(root, ['race', ...saved(/\/shop_stock_take|_crash/)], 1);
-  assert.deepEqual(places(again), places(found).slice(2), again.text);
+  assert.deepEqual(findingSummaries(again), findingSummaries(found).slice(2), again.text);
   copyLayers(['sqlite-fixed'], root);
   assert.deepEqual(new Set(statuses(await run(root, ['race', ...saved(/\/shop_stock_take/)], 0))), new Set(['passed']));
 });
@@ -40,12 +40,12 @@ test('races and crashes are found from the tests, and a saved lost update passes
 test("the user's SQLite files are never changed", async (t) => {
   const root = project('sqlite', 'sqlite-files');
   const data = temporaryDirectory();
-  plant(root, 'relative.db');
-  for (const name of ['absolute.db', 'absolute.db-wal', 'url.db', 'other.db']) plant(data, name);
+  writeDecoyDatabase(root, 'relative.db');
+  for (const name of ['absolute.db', 'absolute.db-wal', 'url.db', 'other.db']) writeDecoyDatabase(data, name);
 
   /** Runs the CLI, and asserts that it changes no user file and leaves no scratch file. Sends `signal` when the first scenario starts. */
   async function lab(args: readonly string[], signal?: NodeJS.Signals) {
-    const before = [root, data].map((directory) => [directory, treeOf(directory)] as const);
+    const before = [root, data].map((directory) => [directory, snapshotTree(directory)] as const);
     const result = await netsplit(root, args, {
       env: { ...env, DATA: data, MIX_ENV: 'test' },
       onOutput: (stdout, child) => signal && !child.killed && stdout.includes('"started"') && child.kill(signal),
@@ -56,7 +56,7 @@ test("the user's SQLite files are never changed", async (t) => {
     // After SIGKILL, an Erlang VM deletes the scratch files. There is no event for that, so poll.
     for (let tries = 0; signal === 'SIGKILL' && left().length > 0 && tries < 600; tries++) await delay(50);
     assert.deepEqual(left(), []);
-    for (const [directory, tree] of before) assert.deepEqual(changesOf(tree, treeOf(directory)), []);
+    for (const [directory, tree] of before) assert.deepEqual(changesOf(tree, snapshotTree(directory)), []);
     return { ...result, text, scratches };
   }
 

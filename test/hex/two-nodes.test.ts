@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { places, project, run } from './run';
+import { findingSummaries, project, run } from './run';
 
 test('on two nodes, requests, LiveViews, channels and jobs keep their sandbox and mocks, and replicated or harmless state is not reported', async () => {
   const { findings, stores, text } = await run(project('two-nodes'), ['drill', '--from-tests'], 1);
@@ -31,5 +31,5 @@ test('on two nodes, requests, LiveViews, channels and jobs keep their sandbox an
 
 test('both nodes use the transaction of a test on SQLite', async () => {
   const result = await run(project('sqlite', 'two-nodes-sqlite'), ['drill', '--from-tests', 'test/drafts_test.exs'], 1);
-  assert.deepEqual(places(result), ['error drill-state-on-one-node lib/drafts.ex'], result.text);
+  assert.deepEqual(findingSummaries(result), ['error drill-state-on-one-node lib/drafts.ex'], result.text);
 });

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, before, type TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { directory, elapsed, git, type Outcome } from '../cli/netsplit';
+import { directory, elapsedSource, git, type Outcome } from '../cli/netsplit';
 import { run } from '../cli/npm';
 
 /** Large dev dependencies that the build does not need. They are left out here, since `npm ci` already checks that they install. */
@@ -66,7 +66,7 @@ function assertFinding({ status, stdout, stderr }: Outcome): void {
 
 test('installed from git into a project, netsplit lints with npx', async (t) => {
   const source = repository(t);
-  const project = directory(t, { 'package.json': '{}', 'lib/elapsed.ex': elapsed });
+  const project = directory(t, { 'package.json': '{}', 'lib/elapsed.ex': elapsedSource });
   await npm(project, 'install', '--save-dev', `git+${pathToFileURL(source)}`);
   rmSync(source, { recursive: true });
   assertFinding(await run('npx', ['--no', 'netsplit', ...check], project));
@@ -74,7 +74,7 @@ test('installed from git into a project, netsplit lints with npx', async (t) => 
 
 test('installed from git globally, netsplit lints when the source is gone, and can be uninstalled', async (t) => {
   const source = repository(t);
-  const project = directory(t, { 'lib/elapsed.ex': elapsed });
+  const project = directory(t, { 'lib/elapsed.ex': elapsedSource });
   const prefix = directory(t, {});
   const command = path.join(prefix, process.platform === 'win32' ? 'netsplit.cmd' : 'bin/netsplit');
   await npm(project, 'install', '--global', '--prefix', prefix, `git+${pathToFileURL(source)}`);

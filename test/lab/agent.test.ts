@@ -6,7 +6,7 @@ import test from 'node:test';
 import { labEnv, temporaryDirectory } from '../support/lab';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
-function succeeds(program: string, args: readonly string[], env = {}): string {
+function assertSucceeds(program: string, args: readonly string[], env = {}): string {
   const { status, stdout, stderr } = spawnSync(program, args, { cwd: 'lab/agent', env: { ...labEnv, ...env }, encoding: 'utf8' });
   assert.equal(status, 0, stdout + stderr);
   return stdout;
@@ -15,20 +15,23 @@ function succeeds(program: string, args: readonly string[], env = {}): string {
 const build = temporaryDirectory();
 
 test('the agent is formatted and compiles without warnings', () => {
-  succeeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'format', '--check-formatted'], { MIX_BUILD_PATH: build });
+  assertSucceeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'format', '--check-formatted'], { MIX_BUILD_PATH: build });
 });
 
-const ungated = (compiled: string, env = {}) =>
-  succeeds('elixir', ['-pa', path.join(compiled, 'lib/netsplit/ebin'), path.resolve('test/lab/ungated.exs')], env);
+const functionsUnknownToFence = (compiled: string, env = {}) =>
+  assertSucceeds('elixir', ['-pa', path.join(compiled, 'lib/netsplit/ebin'), path.resolve('test/lab/ungated.exs')], env);
 
-test('the fence accounts for every OTP socket and file function', () => assert.equal(ungated(build), '[]\n'));
+test('the fence accounts for every OTP socket and file function', () => assert.equal(functionsUnknownToFence(build), '[]\n'));
 
 test('Dialyzer finds nothing', () => {
-  succeeds('elixir', [path.resolve('test/lab/dialyze.exs'), path.join(build, 'lib/netsplit/ebin'), path.resolve('out/test/plt')]);
+  assertSucceeds('elixir', [path.resolve('test/lab/dialyze.exs'), path.join(build, 'lib/netsplit/ebin'), path.resolve('out/test/plt')]);
 });
 
 test('the agent compiles without warnings on a recent Elixir', { skip: skipRecent }, () => {
   const env = { PATH: recentPath, MIX_BUILD_PATH: temporaryDirectory() };
-  assert.match(succeeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'run', '-e', 'IO.puts(System.version())'], env), /^1\.19\./m);
-  assert.equal(ungated(env.MIX_BUILD_PATH, env), '[]\n');
+  assert.match(
+    assertSucceeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'run', '-e', 'IO.puts(System.version())'], env),
+    /^1\.19\./m,
+  );
+  assert.equal(functionsUnknownToFence(env.MIX_BUILD_PATH, env), '[]\n');
 });

@@ -10,7 +10,7 @@ import { startRace } from '../support/lab-cli';
 import { ectoDependency, ectoFiles, psql, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 
-async function refuses(root: string, env: Record<string, string>, message: RegExp, flags: readonly string[] = []): Promise<void> {
+async function assertRaceRejects(root: string, env: Record<string, string>, message: RegExp, flags: readonly string[] = []): Promise<void> {
   const [before, TMPDIR] = [readdirSync(root, { recursive: true }), temporaryDirectory()];
   const { status, stdout, stderr } = await startRace(root, ['--call', 'Shop.count()', ...flags], { ...env, TMPDIR }).ended;
   assert.match(stderr, message);
@@ -33,7 +33,7 @@ async function listen(t: TestContext) {
   return seen;
 }
 
-const plain = writeProject({
+const projectWithoutDatabase = writeProject({
   'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
   'config/runtime.exs': 'import Config\nif System.get_env("FAULT") == "variable", do: System.fetch_env!("SHOP_TOKEN")',
   'lib/shop.ex': `defmodule Shop do
@@ -53,7 +53,11 @@ const plain = writeProject({
 
 describe('race rejects an unusable toolchain or project', { concurrency: 2 }, () => {
   test('Elixir is not on the PATH', () =>
-    refuses(plain, { PATH: temporaryDirectory() }, /`elixir` or `erl` is not on the PATH\. Install Elixir 1\.14/));
+    assertRaceRejects(
+      projectWithoutDatabase,
+      { PATH: temporaryDirectory() },
+      /`elixir` or `erl` is not on the PATH\. Install Elixir 1\.14/,
+    ));
 
   for (const [elixir, otp] of [
     ['1.13.4', '25'],
@@ -62,51 +66,73 @@ describe('race rejects an unusable toolchain or project', { concurrency: 2 }, ()
     test(`Elixir ${elixir} on OTP ${otp} is too old`, () => {
       const PATH = writeProject({ elixir: `#!/bin/sh\nprintf 'netsplit\\t${elixir}\\t${otp}\\t/otp\\t/elixir\\n'` });
       chmodSync(path.join(PATH, 'elixir'), 0o755);
-      return refuses(plain, { PATH }, new RegExp(`Elixir ${elixir} on Erlang/OTP ${otp} is too old\\. Put Elixir 1\\.14 or later`));
+      return assertRaceRejects(
+        projectWithoutDatabase,
+        { PATH },
+        new RegExp(`Elixir ${elixir} on Erlang/OTP ${otp} is too old\\. Put Elixir 1\\.14 or later`),
+      );
     });
   }
 
   test('there is no Mix project', () =>
-    refuses(temporaryDirectory(), {}, /there is no Mix project at the working directory: .* Pass the directory of one/));
+    assertRaceRejects(temporaryDirectory(), {}, /there is no Mix project at the working directory: .* Pass the directory of one/));
 
-  test('MIX_ENV is prod', () => refuses(plain, { MIX_ENV: 'prod' }, /MIX_ENV=prod is refused: .* Unset MIX_ENV/));
+  test('MIX_ENV is prod', () =>
+    assertRaceRejects(projectWithoutDatabase, { MIX_ENV: 'prod' }, /MIX_ENV=prod is refused: .* Unset MIX_ENV/));
 
   test('the cache is not writable', () =>
-    refuses(plain, { XDG_CACHE_HOME: path.join(plain, 'mix.exs') }, /cannot write its files .* Set TMPDIR and XDG_CACHE_HOME/));
+    assertRaceRejects(
+      projectWithoutDatabase,
+      { XDG_CACHE_HOME: path.join(projectWithoutDatabase, 'mix.exs') },
+      /cannot write its files .* Set TMPDIR and XDG_CACHE_HOME/,
+    ));
 
   test('dependencies are not fetched', () => {
     const root = writeProject({ 'mix.exs': mixExs('shop', { project: `deps: [{:money, git: "${temporaryDirectory()}"}]` }) });
-    return refuses(root, {}, /the dependencies are not fetched\. Run `mix deps\.get`/);
+    return assertRaceRejects(root, {}, /the dependencies are not fetched\. Run `mix deps\.get`/);
   });
 
   test('the project does not compile', () => {
     const root = writeProject({ 'mix.exs': mixExs('shop'), 'lib/shop.ex': 'defmodule Shop do\n  def count, do: missing()\nend\n' });
-    return refuses(root, {}, /the project does not compile\. Fix it[\s\S]*lib\/shop\.ex:2/);
+    return assertRaceRejects(root, {}, /the project does not compile\. Fix it[\s\S]*lib\/shop\.ex:2/);
   });
 });
 
 describe('race rejects an application that cannot boot', { concurrency: 2 }, () => {
   test('a required environment variable is missing', () =>
-    refuses(plain, { FAULT: 'variable' }, /needs the environment variable SHOP_TOKEN\. Set it/));
+    assertRaceRejects(projectWithoutDatabase, { FAULT: 'variable' }, /needs the environment variable SHOP_TOKEN\. Set it/));
 
   test('the application listens on a fixed port', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     const SHOP_PORT = String((server.address() as AddressInfo).port);
     await once(server.close(), 'close');
-    await refuses(plain, { FAULT: 'port', SHOP_PORT }, /listens on a fixed port, which two nodes cannot share\. .* use port 0/);
+    await assertRaceRejects(
+      projectWithoutDatabase,
+      { FAULT: 'port', SHOP_PORT },
+      /listens on a fixed port, which two nodes cannot share\. .* use port 0/,
+    );
   });
 
   test('hard-coded node names are rejected unless passed with --node-name', async () => {
     const flags = '--node-name one@127.0.0.1 --node-name two@127.0.0.1';
-    await refuses(plain, { FAULT: 'names' }, new RegExp(`contacts one@127.0.0.1, two@127.0.0.1 by name.* ${flags}`));
-    const { status, stderr } = await startRace(plain, ['--call', 'Shop.count()', ...flags.split(' ')], { FAULT: 'names' }).ended;
+    await assertRaceRejects(
+      projectWithoutDatabase,
+      { FAULT: 'names' },
+      new RegExp(`contacts one@127.0.0.1, two@127.0.0.1 by name.* ${flags}`),
+    );
+    const { status, stderr } = await startRace(projectWithoutDatabase, ['--call', 'Shop.count()', ...flags.split(' ')], { FAULT: 'names' })
+      .ended;
     assert.doesNotMatch(stderr, /by name/);
     assert.equal(status, 0, stderr);
   });
 
   test('the application crashes at startup on a single node', () =>
-    refuses(plain, { FAULT: 'crash' }, /does not start on one node\. Fix it[\s\S]*no stock[\s\S]*lib\/shop\.ex:6/));
+    assertRaceRejects(
+      projectWithoutDatabase,
+      { FAULT: 'crash' },
+      /does not start on one node\. Fix it[\s\S]*no stock[\s\S]*lib\/shop\.ex:6/,
+    ));
 });
 
 describe('race rejects an unusable database', async () => {
@@ -126,15 +152,19 @@ describe('race rejects an unusable database', async () => {
   test('a remote server is rejected without connecting, unless --database-host allows it', async (t) => {
     const server = await listen(t);
     const remote = { ...env, PGHOST: '0.0.0.0', PGPORT: server.port };
-    await refuses(root, remote, /Shop\.Repo uses the server 0\.0\.0\.0, which is not on this machine\. .* --database-host 0\.0\.0\.0/);
+    await assertRaceRejects(
+      root,
+      remote,
+      /Shop\.Repo uses the server 0\.0\.0\.0, which is not on this machine\. .* --database-host 0\.0\.0\.0/,
+    );
     assert.equal(server.connections, 0);
     const named = { ...env, PGHOST: '0.0.0.0', MIGRATION: 'SELECT 1 / 0' };
-    await refuses(root, named, /the migrations of Shop\.Repo fail[\s\S]*division by zero/, ['--database-host', '0.0.0.0']);
+    await assertRaceRejects(root, named, /the migrations of Shop\.Repo fail[\s\S]*division by zero/, ['--database-host', '0.0.0.0']);
     assert.deepEqual(scratchDatabases(postgres), []);
   });
 
   test('the Ecto adapter is unsupported', () =>
-    refuses(
+    assertRaceRejects(
       root,
       { ...env, MYSQL: 'shop' },
       /Shop\.Files uses Ecto\.Adapters\.MyXQL, and the lab can isolate only \S+Postgres and \S+SQLite3/,
@@ -143,10 +173,10 @@ describe('race rejects an unusable database', async () => {
   test('the database user lacks CREATEDB or BYPASSRLS', async () => {
     const guest = { ...env, PGUSER: 'guest', PGPASSWORD: 'secret' };
     psql(postgres, 'postgres', "CREATE ROLE guest LOGIN PASSWORD 'secret'");
-    await refuses(root, guest, /the user guest of Shop\.Repo may not create the scratch database .* `ALTER ROLE guest CREATEDB`/);
+    await assertRaceRejects(root, guest, /the user guest of Shop\.Repo may not create the scratch database .* `ALTER ROLE guest CREATEDB`/);
     psql(postgres, 'postgres', 'ALTER ROLE guest CREATEDB');
     const MIGRATION = 'DO $$ BEGIN CREATE TABLE t (); ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; END $$';
-    await refuses(root, { ...guest, MIGRATION }, /row-level security hides rows of t .* BYPASSRLS/);
+    await assertRaceRejects(root, { ...guest, MIGRATION }, /row-level security hides rows of t .* BYPASSRLS/);
     assert.deepEqual(scratchDatabases(postgres), []);
   });
 
@@ -155,12 +185,12 @@ describe('race rejects an unusable database', async () => {
     const changed = ectoFiles[file]!.replaceAll(':handle_execute', ':handle_statement');
     const application = 'defmodule Shop do def count, do: 0 end';
     writeProject({ [file]: changed, 'lib/count.ex': application }, root);
-    await refuses(root, { ...env, MIGRATION: 'SELECT 1' }, /DBConnection .*is not supported/);
+    await assertRaceRejects(root, { ...env, MIGRATION: 'SELECT 1' }, /DBConnection .*is not supported/);
     assert.deepEqual(scratchDatabases(postgres), []);
   });
 
   test('the server is down', async () => {
     await postgres.stop();
-    await refuses(root, env, /cannot connect to PostgreSQL at 127\.0\.0\.1:\d+ .* Start the server[\s\S]*econnrefused/);
+    await assertRaceRejects(root, env, /cannot connect to PostgreSQL at 127\.0\.0\.1:\d+ .* Start the server[\s\S]*econnrefused/);
   });
 });

@@ -55,7 +55,7 @@ const root = writeProject({
     end`,
 });
 
-interface Reported {
+interface ScenarioReport {
   readonly name: string;
   readonly status: string;
   readonly reason?: string;
@@ -64,21 +64,22 @@ interface Reported {
   readonly failures: readonly { rule: string; severity: string; line: number; message: string; steps: readonly { label: string }[] }[];
 }
 
-async function race(expectedStatus: number, ...args: readonly string[]): Promise<readonly Reported[]> {
+async function race(expectedStatus: number, ...args: readonly string[]): Promise<readonly ScenarioReport[]> {
   const { status, stdout, stderr } = await netsplit(root, ['race', '--format', 'json', ...args], { env: postgres.env });
   assert.equal(status, expectedStatus, stderr + stdout);
   return JSON.parse(stdout).scenarios;
 }
 
 /** Formats a scenario's status and crash findings. Each finding is located by the `# name` marker on its source line. */
-function verdictOf({ status, reason, failures }: Reported): string {
+function verdictOf({ status, reason, failures }: ScenarioReport): string {
   const crashes = failures.filter(({ rule }) => rule === 'race-half-done' || rule === 'race-done-twice');
   const marked = crashes.map(({ severity, rule, line }) => `${severity} ${rule} at ${shop.split('\n')[line - 1]?.split(' # ')[1] ?? line}`);
   return [status, ...(reason ? [reason] : []), ...marked].join(', ');
 }
-const verdicts = (scenarios: readonly Reported[]) => Object.fromEntries(scenarios.map((scenario) => [scenario.name, verdictOf(scenario)]));
+const verdicts = (scenarios: readonly ScenarioReport[]) =>
+  Object.fromEntries(scenarios.map((scenario) => [scenario.name, verdictOf(scenario)]));
 
-const written = {
+const expectedVerdicts = {
   'Shop.close(account.id)': 'failed, error race-half-done at close',
   'Shop.transfer(account.id, other.id)': 'failed, error race-done-twice at transfer',
   'Shop.note(account.id)': 'passed',
@@ -106,7 +107,7 @@ test('--from-tests finds and saves crash bugs, and a saved race passes once its 
   assert.deepEqual(saved, ['shop_refund_crash.race.exs', 'shop_subscribe_crash.race.exs']);
 
   const setup = 'setup [account, other] = [Shop.Repo.account(), Shop.Repo.account()]';
-  const races = Object.keys(written).map((call) => `race "${call}" do\n${setup}\ncrash ${call}\nend\n`);
+  const races = Object.keys(expectedVerdicts).map((call) => `race "${call}" do\n${setup}\ncrash ${call}\nend\n`);
   const ignoring = `race "ignored" do\n${setup}\ncrash Shop.close(account.id)\nignore ["notes"]\nnodes 1\nend\n`;
   const raced = (name: string, more: string) =>
     `race "${name}" do\n${setup}\na Shop.subscribe(account.id, "one")\nnodes 2\naccept :raises, "a unique index"\n${more}end\n`;
@@ -129,9 +130,9 @@ test('--from-tests finds and saves crash bugs, and a saved race passes once its 
       env: postgres.env,
     },
   );
-  const scenarios: readonly Reported[] = JSON.parse(files.stdout).scenarios;
+  const scenarios: readonly ScenarioReport[] = JSON.parse(files.stdout).scenarios;
   assert.deepEqual(verdicts(scenarios), {
-    ...written,
+    ...expectedVerdicts,
     ignored: 'passed',
     'version 1': 'passed',
     'version 2': 'failed, error race-half-done at subscribe',

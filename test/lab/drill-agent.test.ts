@@ -96,7 +96,7 @@ const at = (file: string, line: number) => ({ path: `lib/${file}.ex`, line });
 const inDrill = (line: number) => ({ path: 'test/netsplit/shop.drill.exs', line });
 const start = request('Netsplit.Node', 'start');
 const look = (node: LabNode) => node.call(agent.look, { observe: false });
-const answer = (node: LabNode, key: string, code: string) => node.eval(`:persistent_term.put(:${key}, fn -> ${code} end)`);
+const stubShopValue = (node: LabNode, key: string, code: string) => node.eval(`:persistent_term.put(:${key}, fn -> ${code} end)`);
 
 async function lookUntil(node: LabNode, holds: (seen: Look) => unknown): Promise<Look> {
   for (;;) {
@@ -109,7 +109,7 @@ async function lookUntil(node: LabNode, holds: (seen: Look) => unknown): Promise
 async function reportsOf(node: LabNode, action: () => Promise<unknown>, isLast: (report: Report) => boolean): Promise<Report[]> {
   const reports: Report[] = [];
   const done = new Promise<void>((resolve) => {
-    const stop = node.on(agent.reported, (report) => {
+    const stop = node.on(agent.reportEvent, (report) => {
       reports.push(report);
       if (!isLast(report)) return;
       stop();
@@ -323,14 +323,14 @@ describe('the agent of a drill', { concurrency: true }, () => {
       await t.test(
         'invariants run only after the setup is bound; one that hangs or returns a non-boolean is listed as unread',
         async () => {
-          await answer(b, 'leader', 'true');
-          await answer(b, 'sick', 'true');
+          await stubShopValue(b, 'leader', 'true');
+          await stubShopValue(b, 'sick', 'true');
           assert.deepEqual((await look(b)).broken, []);
           await b.call(agent.bind, { variables: await a.call(agent.setup, {}) });
           const { names, broken } = await look(b);
           assert.deepEqual([names, broken], [[{ registry: 'role', name: 'leader', pid: 'b' }], ['healthy']]);
-          await answer(b, 'leader', '{:error, self()}');
-          await answer(b, 'sick', 'Process.sleep(:infinity)');
+          await stubShopValue(b, 'leader', '{:error, self()}');
+          await stubShopValue(b, 'sick', 'Process.sleep(:infinity)');
           const unread = ['the invariant "healthy": no answer', 'the invariant "leader": it returned {:error, #PID<>}, not true or false'];
           assert.deepEqual((await look(b)).unread, unread);
           assert.deepEqual((await look(b)).unread, unread);
@@ -339,7 +339,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
 
       await t.test('a write is acknowledged unless it fails', async () => {
         const write = async (code: string, timeoutMs = 60_000) => {
-          await answer(b, 'write', `fn i -> _ = i; ${code} end`);
+          await stubShopValue(b, 'write', `fn i -> _ = i; ${code} end`);
           return b.call(agent.write, { i: 7, timeoutMs });
         };
         for (const code of [':ok', '{:ok, i}', '{:atomic, :ok}', 'i == 7', '{}', '[]'])
@@ -362,7 +362,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
 
       await t.test('with `write`, `observe` must return a collection of the written integers', async () => {
         const observe = (code: string) =>
-          answer(b, 'stored', code).then(async () => (await b.call(agent.look, { observe: true })).observed);
+          stubShopValue(b, 'stored', code).then(async () => (await b.call(agent.look, { observe: true })).observed);
         assert.deepEqual(await observe('[2, 1, 2]'), { values: [1, 2, 2] });
         for (const code of ['MapSet.new([2, 1])', '%{1 => :a, 2 => :b}', '{:ok, [2, 1]}'])
           assert.deepEqual(await observe(code), { values: [1, 2] });
@@ -381,7 +381,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
       await t.test('observed values are normalised across nodes, and the digest covers truncated parts', async () => {
         await Promise.all([a, b].map((node) => prepare(node, { observe: { text: 'Shop.value(:stored)' } })));
         const observe = (node: LabNode, code: string) =>
-          answer(node, 'stored', code).then(async () => (await node.call(agent.look, { observe: true })).observed);
+          stubShopValue(node, 'stored', code).then(async () => (await node.call(agent.look, { observe: true })).observed);
         const value = (keys: string, last = 0) => `{self(), make_ref(), Map.new(${keys}, &{:"new#{&1}", MapSet.new([self()])}), ${last}}`;
         const [here, there, other] = [
           await observe(a, value('1..40')),

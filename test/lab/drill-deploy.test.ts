@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { shop } from '../support/drill-projects';
-import { type Files, stateOf, writeProject } from '../support/lab';
-import { release } from '../support/lab-versions';
+import { directorySnapshot, type Files, writeProject } from '../support/lab';
+import { commitAndTag } from '../support/lab-versions';
 import { netsplit } from '../support/race';
 
 const server = (name: string, body: string) => `defmodule ${name} do
@@ -57,9 +57,9 @@ describe('netsplit drill --from', { concurrency: 2 }, () => {
         ...edited('lib/visits.ex', 'here', 'local'),
         ...edited('lib/report.ex', '-> 1', '-> 2'),
       },
-      release('v1', old),
+      commitAndTag('v1', old),
     );
-    const before = stateOf(root);
+    const before = directorySnapshot(root);
     const history = `${writeProject({})}/h.json`;
     const { status, result } = await deploy(root, '--from', 'v1', '--explore', '--nodes', '2', '--settle', '3s', '--history', history);
     const failures: { rule: string; path: string; line: number; message: string; details: string[] }[] = result.failures;
@@ -79,7 +79,7 @@ describe('netsplit drill --from', { concurrency: 2 }, () => {
       failures.find(({ path }) => path === 'lib/parcels.ex')?.details.join('\n') ?? '',
       /\nold version \(v1, \w{7}\): lib\/parcels\.ex:8\nnew version: lib\/parcels\.ex:8\n/,
     );
-    assert.deepEqual(stateOf(root), before);
+    assert.deepEqual(directorySnapshot(root), before);
     assert.deepEqual((await deploy(root, '--render', history)).result, result);
   });
 
@@ -113,7 +113,7 @@ describe('netsplit drill --from', { concurrency: 2 }, () => {
             read Parcel.fragile?(%Parcel{id: sku}), only: :new
           end`,
       },
-      release('v1', first),
+      commitAndTag('v1', first),
     );
     const { status, result } = await deploy(root);
     assert.deepEqual([result.failures, status, result.status], [[], 0, 'passed'], JSON.stringify(result.scenarios));

@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
-import { at, shop } from '../support/drill-projects';
+import { locationOfText, shop } from '../support/drill-projects';
 import { labEnv, mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { netsplit } from '../support/race';
 
-const lots = '{DynamicSupervisor, name: Lots.Supervisor}';
+const lotsSupervisorSpec = '{DynamicSupervisor, name: Lots.Supervisor}';
 
 async function drill(root: string, ...flags: string[]) {
   const { status, stdout, stderr } = await netsplit(root, ['drill', ...flags, '--format', 'json']);
@@ -28,7 +28,7 @@ interface Finding {
 const callsOf = ({ calls }: { calls: { role: string; text: string }[] }) => calls.map(({ role, text }) => `${role} ${text}`);
 
 /** Writes a project whose functions have external effects. Its library uses an invalid URL and socket, so an accidental call only fails. */
-function desk() {
+function projectWithEffects() {
   const mark = path.join(temporaryDirectory(), 'mark');
   const root = writeProject({
     ...shop(['effects'], `{Desk, "${mark}"}`),
@@ -52,12 +52,12 @@ function desk() {
 
 describe('netsplit drill --explore', { concurrency: 3 }, () => {
   test('finds lost state and a stale pid, and saves a drill file that reproduces them', async () => {
-    const root = writeProject(shop(['auctions'], lots));
+    const root = writeProject(shop(['auctions'], lotsSupervisorSpec));
     const first = await drill(root, '--explore', '--scenario', 'kill', '--settle', '4s', '--save', '--history', 'h.json');
     const expected = [
-      `warning drill-calls-fail ${at('auctions', 'def footer')}`,
-      `warning drill-state-reset ${at('auctions', '{:auction, lot}})')}`,
-      `warning drill-state-reset ${at('auctions', '{:tickets, queue}})')}`,
+      `warning drill-calls-fail ${locationOfText('auctions', 'def footer')}`,
+      `warning drill-state-reset ${locationOfText('auctions', '{:auction, lot}})')}`,
+      `warning drill-state-reset ${locationOfText('auctions', '{:tickets, queue}})')}`,
     ];
     assert.deepEqual(first.found, expected, JSON.stringify([first.found, first.result.explored, first.result.scenarios]));
     assert.equal(first.status, 1);
@@ -80,7 +80,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
   });
 
   test('recovered state, a limit, a gauge, local state, replicas and removals cause no false positives', async () => {
-    const root = writeProject(shop(['profiles', 'ledger'], `Backup, Ledger, Recent, ${lots}`));
+    const root = writeProject(shop(['profiles', 'ledger'], `Backup, Ledger, Recent, ${lotsSupervisorSpec}`));
     const { status, found, result } = await drill(root, '--explore', '--scenario', 'kill');
     assert.deepEqual([found, status, result.status], [[], 0, 'passed'], JSON.stringify([result.failures, result.scenarios]));
     assert.match(result.coverage.join('\n'), /Watched for a return to the first state: 6 cluster-wide names/);
@@ -107,7 +107,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
   });
 
   test('skips functions with external effects, and generates the same arguments on every run', async () => {
-    const { root, mark } = desk();
+    const { root, mark } = projectWithEffects();
     const unrun = ['--explore', '--time-budget', '1ms'];
     const { result, stderr } = await drill(root, ...unrun, '--no-progress');
     assert.match(stderr, /calls 7 functions[^\n]*\n\s+Desk\.archive\/0\n/);
@@ -150,7 +150,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
   test('on a terminal, calls nothing until the user confirms, and remembers the confirmation', {
     skip: process.platform !== 'linux',
   }, async () => {
-    const { root, mark } = desk();
+    const { root, mark } = projectWithEffects();
     const answering = async (answer: string) => {
       const env = { ...labEnv, NODE: process.execPath, CLI: path.resolve('dist/cli.js') };
       const command = '"$NODE" "$CLI" drill --explore --explore-with Desk.archive --time-budget 1ms';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import test from 'node:test';
-import { mixExs, stateOf, temporaryDirectory, writeProject } from '../support/lab';
+import { directorySnapshot, mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { descendantsOf, untilEnded } from '../support/lab-cli';
 import { netsplit } from '../support/race';
 import { recentPath, skipRecent } from '../support/recent-elixir';
@@ -72,7 +72,7 @@ async function drill(status: number, args: readonly string[], env = {}) {
 }
 
 test('each node-local store is reported once at its write, other stores are listed, and no user file changes', async () => {
-  const [before, home] = [stateOf(root), temporaryDirectory()];
+  const [before, home] = [directorySnapshot(root), temporaryDirectory()];
   const report = await drill(1, [], { HOME: home });
   const found = new Map(report.findings.map(({ twoNodes }) => [twoNodes.store.name, twoNodes]));
   assert.deepEqual(
@@ -100,7 +100,7 @@ test('each node-local store is reported once at its write, other stores are list
     ['config/prod.exs:2'],
   );
   assert.doesNotMatch(report.text, /hunter2/);
-  assert.deepEqual(stateOf(root), before);
+  assert.deepEqual(directorySnapshot(root), before);
   assert.ok(!readdirSync(home).includes('.erlang.cookie'));
 });
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { at, shop } from '../support/drill-projects';
+import { locationOfText, shop } from '../support/drill-projects';
 import { type Files, mixExs, writeProject } from '../support/lab';
 import { netsplit } from '../support/race';
 
@@ -45,9 +45,9 @@ async function drill(files: Files, scenarios: string, expected: readonly string[
 
 const orders = ['--write', 'Orders.add(i)', '--observe', 'Orders.all()'];
 const leader = ['--at-most-one', 'Lease.leader?()'];
-const billing = at('names', '{:global, __MODULE__}');
-const twin = `drill-process-duplicated ${at('names', ':global.register_name(__MODULE__')}`;
-const twoLeaders = [`drill-invariant-broken ${at('lease', '# leads')}`];
+const billing = locationOfText('names', '{:global, __MODULE__}');
+const duplicateProcessFinding = `drill-process-duplicated ${locationOfText('names', ':global.register_name(__MODULE__')}`;
+const twoLeaders = [`drill-invariant-broken ${locationOfText('lease', '# leads')}`];
 
 describe('netsplit drill', { concurrency: 3 }, () => {
   test('correct designs pass the console, cut and kill scenarios', async () => {
@@ -64,7 +64,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     await drill(
       shop(['peers'], 'Handoff'),
       'rolling',
-      [`drill-stop-hangs ${at('peers', 'def start_link(_), do: GenServer.start_link(__MODULE__, :handoff)')}`],
+      [`drill-stop-hangs ${locationOfText('peers', 'def start_link(_), do: GenServer.start_link(__MODULE__, :handoff)')}`],
       '--nodes',
       '2',
     );
@@ -94,10 +94,10 @@ describe('netsplit drill', { concurrency: 3 }, () => {
   test('reports a duplicate singleton, a split Mnesia, a timeout crash and lost writes after a cut', async () => {
     const files = shop(['names', 'peers', 'stores'], '{Scheduler, :ignore}, {Tables, :stay}, Stats, Mailer, {Orders, :first_node_wins}');
     const expected = [
-      twin,
-      `drill-mnesia-split ${at('stores', ':mnesia.start()')}`,
-      `drill-process-crashes ${at('peers', '# times out')}`,
-      `drill-write-lost ${at('stores', '# adds an order')}`,
+      duplicateProcessFinding,
+      `drill-mnesia-split ${locationOfText('stores', ':mnesia.start()')}`,
+      `drill-process-crashes ${locationOfText('peers', '# times out')}`,
+      `drill-write-lost ${locationOfText('stores', '# adds an order')}`,
     ];
     const { root, report, messages } = await drill(files, 'cut', expected, ...orders);
     assert.match(messages, /acknowledged writes of Orders\.add\(i\) are lost after a partition heals/);
@@ -107,7 +107,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
   });
 
   test('reports duplicated writes in a store that merges by appending', async () => {
-    const expected = [`drill-write-duplicated ${at('stores', '# adds an order')}`];
+    const expected = [`drill-write-duplicated ${locationOfText('stores', '# adds an order')}`];
     await drill(shop(['stores'], '{Orders, :append}'), 'kill', expected, ...orders);
   });
 
@@ -134,12 +134,12 @@ describe('netsplit drill', { concurrency: 3 }, () => {
   test('reports writes that fail on healthy nodes while another node drains', async () => {
     const flags = ['--nodes', '2', '--write', 'Drain.add(i)', '--observe', 'Orders.all()'];
     const files = shop(['roster', 'stores'], 'Drain, {Orders, :union}');
-    const { report } = await drill(files, 'rolling', [`drill-calls-fail ${at('roster', '# needs every node')}`], ...flags);
+    const { report } = await drill(files, 'rolling', [`drill-calls-fail ${locationOfText('roster', '# needs every node')}`], ...flags);
     assert.match(report.findings[0].drill.details[1], /calls on node \w: \(exit\) .*no process/);
   });
 
   test('reports a killed node that stays listed, ignores a remote shell, and masks secrets', async () => {
-    const expected = [`drill-dead-node-listed ${at('roster', '# lists the nodes')}`];
+    const expected = [`drill-dead-node-listed ${locationOfText('roster', '# lists the nodes')}`];
     const { root, report } = await drill(shop(['roster'], 'Directory'), 'console kill', expected, '--observe', 'Directory.nodes()');
     assert.equal(report.drills[0].scenarios[0].status, 'passed');
     assert.doesNotMatch(readFileSync(`${root}/h.json`, 'utf8'), /hunter2/);
@@ -151,7 +151,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
       ...shop(['roster'], 'Directory'),
       'test/netsplit/a.drill.exs': `version 1\ndrill "a" do\n  nodes 2\n  ${lines}\nend\n`,
     };
-    const { messages } = await drill(files, 'console', [`drill-invariant-broken ${at('roster', '# lists the nodes')}`]);
+    const { messages } = await drill(files, 'console', [`drill-invariant-broken ${locationOfText('roster', '# lists the nodes')}`]);
     assert.equal(messages, 'Invariant "current" does not become true on nodes a and b when a node without the application leaves.');
   });
 
@@ -160,25 +160,25 @@ describe('netsplit drill', { concurrency: 3 }, () => {
   });
 
   test('reports a singleton that still runs twice after separate nodes connect', async () => {
-    await drill(shop(['names'], '{Scheduler, :ignore}, Standby'), 'meet', [twin]);
+    await drill(shop(['names'], '{Scheduler, :ignore}, Standby'), 'meet', [duplicateProcessFinding]);
   });
 
   test('reports a deadlock when two nodes connect', async () => {
-    await drill(shop(['peers'], 'Greeter'), 'meet', [`drill-deadlock ${at('peers', '# waits for its peer')}`], '--nodes', '2');
+    await drill(shop(['peers'], 'Greeter'), 'meet', [`drill-deadlock ${locationOfText('peers', '# waits for its peer')}`], '--nodes', '2');
   });
 
   test('reports state that is lost when a node restarts', async () => {
     const flags = ['--setup', 'Flags.put_everywhere(:on)', '--observe', 'Flags.get()'];
-    await drill(shop(['stores'], ''), 'kill', [`drill-state-lost ${at('stores', '# reads the flag')}`], ...flags);
+    await drill(shop(['stores'], ''), 'kill', [`drill-state-lost ${locationOfText('stores', '# reads the flag')}`], ...flags);
   });
 
   test('reports state that exists on only one node', async () => {
     const flags = ['--setup', 'Flags.put(:on)', '--observe', 'Flags.get()'];
-    await drill(shop(['stores'], ''), 'boot', [`drill-state-differs ${at('stores', '# reads the flag')}`], ...flags);
+    await drill(shop(['stores'], ''), 'boot', [`drill-state-differs ${locationOfText('stores', '# reads the flag')}`], ...flags);
   });
 
   test('reports an application exit caused by a remote console, with the crashes as its steps', async () => {
-    const expected = [`drill-application-exits ${at('peers', '# asks a peer')}`];
+    const expected = [`drill-application-exits ${locationOfText('peers', '# asks a peer')}`];
     const { report } = await drill(shop(['peers'], '{Peers, :trusting}'), 'console', expected);
     assert.match(JSON.stringify(report.findings[0].drill.steps), /Peers crashes.*too many restarts of Peers/);
   });

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { shop } from '../support/drill-projects';
-import { stateOf, writeProject } from '../support/lab';
+import { directorySnapshot, writeProject } from '../support/lab';
 import { netsplit } from '../support/race';
 
 const root = writeProject(shop(['routes'], 'Depot'));
@@ -15,7 +15,7 @@ const root = writeProject(shop(['routes'], 'Depot'));
  * Sets up local listeners and a folder outside the project. `run` reports all traffic and file changes as `effects`, except connections to
  * the store, which every boot opens.
  */
-async function world(t: TestContext, more = {}) {
+async function setUpExternalServices(t: TestContext, more = {}) {
   const arrived: string[] = [];
   const outside = writeProject({ kept: 'mine', other: 'mine' });
   const listener = (name: string) => createServer(() => arrived.push(name));
@@ -28,18 +28,22 @@ async function world(t: TestContext, more = {}) {
   t.after(() => servers.map((server) => server.close()));
   const [HOOK, STORE, METRICS] = [hook, store, metrics].map((server) => String((server.address() as AddressInfo).port));
   const env = { HOOK, STORE, METRICS, OUTSIDE: outside, ...more };
-  const before = stateOf(outside);
+  const before = directorySnapshot(outside);
   const run = async (...args: string[]) => {
     const { status, stdout, stderr } = await netsplit(root, [...args, '--format', 'json'], { env });
     assert.notEqual(stdout, '', stderr);
-    return { status, report: JSON.parse(stdout), effects: [...arrived, ...stateOf(outside).filter((file) => !before.includes(file))] };
+    return {
+      status,
+      report: JSON.parse(stdout),
+      effects: [...arrived, ...directorySnapshot(outside).filter((file) => !before.includes(file))],
+    };
   };
   return { env, run };
 }
 
 describe('the fence', () => {
   test('an explored call that the fence blocks is dropped and listed, unless --explore-with allows it', async (t) => {
-    const { env, run } = await world(t, { TELL_NODEDOWN: '1' });
+    const { env, run } = await setUpExternalServices(t, { TELL_NODEDOWN: '1' });
     const flags = '--explore --explore-without Routes --explore-with Depot.note --scenario kill --nodes 2';
     const { status, report, effects } = await run('drill', ...flags.split(' '));
     const [{ explored, calls, scenarios }] = report.drills;
@@ -59,7 +63,7 @@ describe('the fence', () => {
   });
 
   test('--offline blocks sockets, programs and file writes, and makes the drill inconclusive', async (t) => {
-    const { run } = await world(t);
+    const { run } = await setUpExternalServices(t);
     const setup = 'true = Enum.all?(Routes.sockets(), &match?({:error, _}, &1)); Routes.programs(); Routes.files()';
     const { status, report, effects } = await run('drill', '--offline', '--scenario', 'boot', '--nodes', '2', '--setup', setup);
     const [scenario] = report.drills[0].scenarios;
@@ -68,7 +72,7 @@ describe('the fence', () => {
   });
 
   test('with --offline, races with blocked calls are inconclusive, and other races pass', async (t) => {
-    const { run } = await world(t);
+    const { run } = await setUpExternalServices(t);
     const race = (name: string) => `race "${name}" do\n  a Depot.${name}(1)\n  b Depot.${name}(1)\nend\n`;
     // Simulates a client that keeps retrying after its race has ended.
     const retrying =

@@ -5,7 +5,7 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, t
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { LabNode } from '../../lab/nodes/node';
-import { labEnv, mixExs, openTestLab, stateOf, temporaryDirectory, writeProject } from '../support/lab';
+import { directorySnapshot, labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { startRace } from '../support/lab-cli';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
@@ -30,8 +30,8 @@ const library = (name: string, body: string) =>
     }),
   );
 
-const plain = library('plain', 'def file, do: Application.app_dir(:plain, "priv/data.txt")\ndef source, do: __ENV__.file');
-const located = library('located', 'def file, do: Path.expand("../priv/data.txt", __DIR__)');
+const appDirLibrary = library('plain', 'def file, do: Application.app_dir(:plain, "priv/data.txt")\ndef source, do: __ENV__.file');
+const sourceDirLibrary = library('located', 'def file, do: Path.expand("../priv/data.txt", __DIR__)');
 
 /** Maps each way of building a path to an Elixir expression for a file that contains `seed`. */
 const paths = {
@@ -58,12 +58,12 @@ const paths = {
   "a vendored dependency's priv": 'Application.app_dir(:vendored, "priv/data.txt")',
 };
 
-const seeded =
+const seedFiles =
   `data/relative.txt data/dir.txt data/joined.txt data/chars.txt data/cwd.txt data/configured.txt data/erlang.txt data/variable.txt
   data/absolute.txt ../shared/absolute.txt data/program.txt priv/early.txt priv/late.txt ../shared/above.txt ../shared/early.txt assets/node_modules/left/index.js ../sibling/data.txt
   vendor/vendored/priv/data.txt .env`.split(/\s+/);
 
-const many = (directory: string) => Object.fromEntries(Array.from({ length: 1001 }, (_, index) => [`${directory}/${index}`, '']));
+const manyEmptyFiles = (directory: string) => Object.fromEntries(Array.from({ length: 1001 }, (_, index) => [`${directory}/${index}`, '']));
 
 const repository = {
   '.gitignore': '_build/\ndeps/\n.env\n/backend/uploads/\n/backend/cache/*\n/backend/models/\n/backend/vendor/\n',
@@ -74,10 +74,10 @@ const repository = {
   'core/mix.exs': mixExs('core'),
   ...Object.fromEntries(
     Object.entries({
-      ...Object.fromEntries(seeded.map((file) => [file, 'seed'])),
-      ...many('uploads'),
-      ...many('cache'),
-      ...many('vendor/unused'),
+      ...Object.fromEntries(seedFiles.map((file) => [file, 'seed'])),
+      ...manyEmptyFiles('uploads'),
+      ...manyEmptyFiles('cache'),
+      ...manyEmptyFiles('vendor/unused'),
       'models/large.bin': '',
       'vendor/vendored/mix.exs': mixExs('vendored'),
       'mix.exs': `defmodule Shop.MixProject do
@@ -85,7 +85,7 @@ const repository = {
         {"v7\\n", 0} = System.cmd("git", ["describe", "--tags"])
         def project, do: [app: :shop, version: File.read!("../VERSION"), deps: deps()]
         defp deps do
-          [{:plain, git: "${plain}"}, {:located, git: "${located}"}] ++
+          [{:plain, git: "${appDirLibrary}"}, {:located, git: "${sourceDirLibrary}"}] ++
             [{:sibling, path: "../sibling"}, {:core, path: "../core"}, {:vendored, path: "vendor/vendored"}]
         end
       end`,
@@ -155,7 +155,7 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
   execFileSync('mix', ['do', 'deps.get,', 'compile'], { cwd: root, env: { ...labEnv, ...env, MIX_ENV: 'test' }, stdio: 'pipe' });
   for (const generated of ['priv/generated.txt', 'src/words.erl']) rmSync(path.join(root, generated));
   rmSync(COMPILATIONS);
-  const state = () => [top, elsewhere, env.HOME].map(stateOf);
+  const state = () => [top, elsewhere, env.HOME].map(directorySnapshot);
   const before = state();
 
   const lab = await openTestLab(root, { env });

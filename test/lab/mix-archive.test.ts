@@ -13,7 +13,7 @@ import test, { before, describe } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { oldestTargetOtp, writeMixArchive } from '../../scripts/bundling/mix';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
-import { converse, inTerminal, packageIn, shell, succeeds, toolchains } from '../support/mix-package';
+import { assertSucceeds, inTerminal, packageIn, shell, spawnInteractive, toolchains } from '../support/mix-package';
 
 const [oldest, recent] = toolchains;
 const folder = packageIn(temporaryDirectory());
@@ -37,7 +37,7 @@ writeFileSync(path.join(root, 'log.gz'), gzipSync(randomBytes(600_000).toString(
 
 for (const { name, skip, env } of toolchains)
   describe(name, { skip }, () => {
-    before(() => succeeds(`mix archive.install --force '${archive}'`, temporaryDirectory(), env));
+    before(() => assertSucceeds(`mix archive.install --force '${archive}'`, temporaryDirectory(), env));
     const direct = (command: string) => command.replace('mix netsplit', 'node "$MIX_HOME"/archives/*/*/priv/dist/cli.js');
 
     for (const [what, status, command] of [
@@ -65,7 +65,7 @@ for (const { name, skip, env } of toolchains)
     });
 
     test('the language server answers while its input stays open', async () => {
-      const server = converse('mix', ['netsplit', 'lsp', '--stdio'], root, env);
+      const server = spawnInteractive('mix', ['netsplit', 'lsp', '--stdio'], root, env);
       const send = (message: object) => {
         const json = JSON.stringify({ jsonrpc: '2.0', ...message });
         server.type(`Content-Length: ${Buffer.byteLength(json)}\r\n\r\n${json}`);
@@ -101,7 +101,7 @@ for (const { name, skip, env } of toolchains)
 test('mix netsplit explains what to install if Node is missing or too old', () => {
   const bin = writeProject({ 'old/node': '#!/bin/sh\necho v20.9.0' });
   chmodSync(path.join(bin, 'old/node'), 0o755);
-  succeeds('ln -s $(type -P mix elixir erl dirname basename readlink sed) .', bin, oldest.env);
+  assertSucceeds('ln -s $(type -P mix elixir erl dirname basename readlink sed) .', bin, oldest.env);
   for (const [PATH, reason] of [
     [bin, 'there is no `node` on the PATH'],
     [`${bin}:${bin}/old`, `${bin}/old/node is 20.9.0`],
@@ -112,7 +112,7 @@ test('mix netsplit explains what to install if Node is missing or too old', () =
 });
 
 test('`mix help netsplit` describes the task', () =>
-  assert.match(succeeds('mix help netsplit', temporaryDirectory(), oldest.env), /mix netsplit --help/));
+  assert.match(assertSucceeds('mix help netsplit', temporaryDirectory(), oldest.env), /mix netsplit --help/));
 
 test('an OTP target that the compiler no longer supports falls back to its oldest supported one', () =>
   assert.equal(oldestTargetOtp(oldest.env, 18), 22));
@@ -125,7 +125,7 @@ test('without Elixir, no archive is built and a stale one is deleted', () => {
 
 test('the Mix package is formatted and compiles without warnings', () => {
   const env = { ...oldest.env, MIX_HOME: temporaryDirectory(), MIX_BUILD_PATH: temporaryDirectory() };
-  succeeds('mix do compile --warnings-as-errors + format --check-formatted', 'mix', env);
+  assertSucceeds('mix do compile --warnings-as-errors + format --check-formatted', 'mix', env);
 });
 
 test('run.sh drains unread input, even after Node made the pipe non-blocking', async () => {

@@ -7,7 +7,7 @@ import test, { type TestContext } from 'node:test';
 import { findElixir } from '../../lab/nodes/elixir';
 import { event, request } from '../../lab/nodes/protocol';
 import { Run } from '../../lab/nodes/run';
-import { labEnv, mixExs, openTestLab, stateOf, temporaryDirectory, writeProject } from '../support/lab';
+import { directorySnapshot, labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
 const inUmbrella = 'build_path: "../../_build", config_path: "../../config/config.exs"';
@@ -54,7 +54,7 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
   const env = { PATH, HOME, TMPDIR: temporaryDirectory() };
   execFileSync('mix', ['compile'], { cwd: root, env: { ...labEnv, ...env, MIX_ENV: 'test' } });
   writeProject({ 'apps/web/lib/edited.ex': 'defmodule Web.Edited do def since, do: :compiled end' }, root);
-  const before = stateOf(root);
+  const before = directorySnapshot(root);
 
   const lab = await openTestLab(path.join(root, 'apps/web/lib'), { env });
   t.after(() => lab.close());
@@ -140,7 +140,7 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
   });
 
   await lab.close();
-  assert.deepEqual(stateOf(root), before, "the sources and the user's build are unchanged");
+  assert.deepEqual(directorySnapshot(root), before, "the sources and the user's build are unchanged");
   assert.deepEqual(
     readdirSync(env.TMPDIR).filter((name) => name.startsWith('netsplit')),
     [],
@@ -193,9 +193,9 @@ test('Elixir detection is cached, unless a version manager shim is used or the V
   const [elixir, erl] = [path.resolve(found.libraries, '../bin'), path.dirname(found.erl)];
   const PATH = [elixir, erl, labEnv.PATH].join(path.delimiter);
   assert.deepEqual(await find({ PATH }), found);
-  const kept = stateOf(cache);
+  const kept = directorySnapshot(cache);
   assert.notDeepEqual(kept, []);
-  assert.deepEqual([await find({ PATH }), stateOf(cache)], [found, kept]);
+  assert.deepEqual([await find({ PATH }), directorySnapshot(cache)], [found, kept]);
   await assert.rejects(find({ PATH, ERL_FLAGS: '+P none' }), /`elixir` does not start/);
 
   const shims = writeProject({ elixir: `#!/bin/sh\n[ -e .tool-versions ] || exec "${elixir}/elixir" "$@"` });

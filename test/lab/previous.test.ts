@@ -4,8 +4,8 @@ import { chmodSync, rmSync, utimesSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { checkRef } from '../../lab/lab';
-import { labEnv, mixExs, stateOf, temporaryDirectory, writeProject } from '../support/lab';
-import { git, inDrillLab, release } from '../support/lab-versions';
+import { directorySnapshot, labEnv, mixExs, temporaryDirectory, writeProject } from '../support/lab';
+import { commitAndTag, git, inDrillLab } from '../support/lab-versions';
 
 const moved = 'defmodule Moved do\n  def one, do: 1\n  def two, do: 2\n  def three, do: 3\nend\n';
 const versioned = (version: string) => ({
@@ -15,9 +15,9 @@ const versioned = (version: string) => ({
   'app/priv/data.txt': version,
 });
 
-const top = release('empty', { '.gitignore': '*.secret.exs\n', '.gitattributes': 'app/priv/* export-ignore\n' });
-git(top, 'submodule', 'add', release('first', { 'theme.txt': 'old' }), 'app/priv/theme');
-release(
+const top = commitAndTag('empty', { '.gitignore': '*.secret.exs\n', '.gitattributes': 'app/priv/* export-ignore\n' });
+git(top, 'submodule', 'add', commitAndTag('first', { 'theme.txt': 'old' }), 'app/priv/theme');
+commitAndTag(
   '1.0.0',
   {
     ...versioned('old'),
@@ -34,8 +34,8 @@ release(
   top,
 );
 const root = path.join(top, 'app');
-release('second', { 'theme.txt': 'new' }, path.join(root, 'priv/theme'));
-release('2.0.0', versioned('new'), top);
+commitAndTag('second', { 'theme.txt': 'new' }, path.join(root, 'priv/theme'));
+commitAndTag('2.0.0', versioned('new'), top);
 for (const name of ['moved', 'gone']) rmSync(path.join(root, `lib/${name}.ex`));
 writeProject({ 'lib/é moved.ex': `# A\n# B\n${moved}`, 'priv/repo/migrations/2_drop.exs': '# Why\n\n  remove :name\n' }, root);
 
@@ -53,7 +53,7 @@ test('a node keeps its data files when it switches versions, and the repository 
   writeProject({ '.git/hooks/post-index-change': `#!/bin/sh\ntouch ${top}/hooked` }, top);
   chmodSync(path.join(top, '.git/hooks/post-index-change'), 0o755);
   utimesSync(path.join(root, 'lib/same.ex'), 1e9, 1e9);
-  const before = stateOf(top);
+  const before = directorySnapshot(top);
   const modules = await inDrillLab(root, {}, async (lab) => {
     const previous = await lab.previous('1.0.0');
     assert.equal(await lab.previous('1.0.0'), previous);
@@ -88,10 +88,12 @@ test('a node keeps its data files when it switches versions, and the repository 
       );
       await node.stop();
     }
-    return stateOf(path.join(previous.project.build, 'lib/shop/ebin')).filter((file) => file.includes('.beam'));
+    return directorySnapshot(path.join(previous.project.build, 'lib/shop/ebin')).filter((file) => file.includes('.beam'));
   });
-  assert.deepEqual(stateOf(top), before);
-  const warm = await inDrillLab(root, {}, async (lab) => stateOf(path.join((await lab.previous('1.0.0')).project.build, 'lib/shop/ebin')));
+  assert.deepEqual(directorySnapshot(top), before);
+  const warm = await inDrillLab(root, {}, async (lab) =>
+    directorySnapshot(path.join((await lab.previous('1.0.0')).project.build, 'lib/shop/ebin')),
+  );
   assert.deepEqual(
     warm.filter((file) => file.includes('.beam')),
     modules,

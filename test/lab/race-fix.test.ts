@@ -8,7 +8,7 @@ import test, { after } from 'node:test';
 import { planFromTests, race } from '../../lab/index';
 import type { Edit } from '../../lab/race/proof/edit';
 import type { RaceReport } from '../../lab/race/result';
-import { cacheHome, labEnv, mixExs, stateOf, writeProject } from '../support/lab';
+import { cacheHome, directorySnapshot, labEnv, mixExs, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 
@@ -80,7 +80,7 @@ const index = (column: string) => ({
   before: undefined,
   after: `defmodule Index do\nuse Ecto.Migration\ndef change, do: create(unique_index(:carts, [:${column}]))\nend`,
 });
-const handled = { ...atomic, create: 'rows("INSERT INTO carts (owner) VALUES ($1) ON CONFLICT DO NOTHING", [owner])' };
+const withOnConflict = { ...atomic, create: 'rows("INSERT INTO carts (owner) VALUES ($1) ON CONFLICT DO NOTHING", [owner])' };
 const controller = new AbortController();
 
 const edits: Record<string, (text: string) => readonly Edit[]> = {
@@ -101,15 +101,15 @@ const edits: Record<string, (text: string) => readonly Edit[]> = {
   ],
   give: () => assert.fail('It is cured.'),
   cart: (text) => [
-    edit('no column', handled, text, index('missing')),
+    edit('no column', withOnConflict, text, index('missing')),
     edit('unhandled', atomic, text, index('owner')),
-    edit('no index', handled, text),
+    edit('no index', withOnConflict, text),
     // The leading newline moves the random return value of `cart` to another line.
-    { title: 'index', caveats: [], files: [{ path: file, before: text, after: `\n${shop(handled)}` }, index('owner')] },
+    { title: 'index', caveats: [], files: [{ path: file, before: text, after: `\n${shop(withOnConflict)}` }, index('owner')] },
   ],
   note(text) {
     controller.abort(new Error('Ctrl-C'));
-    return [edit('interrupted', handled, text)];
+    return [edit('interrupted', withOnConflict, text)];
   },
 };
 
@@ -124,7 +124,7 @@ async function targetsOf({ results }: RaceReport) {
 }
 
 test('a candidate is proven only if it passes every check on top of earlier fixes, and the project is not modified', async () => {
-  const before = stateOf(root);
+  const before = directorySnapshot(root);
   const options = { cwd: root, env: { ...labEnv, ...postgres.env }, cache: path.join(cacheHome, 'netsplit'), signal: controller.signal };
   const { fixes = [], stopped } = await race(planFromTests([], root), { ...options, toFix: targetsOf });
   const expected = [
@@ -156,6 +156,6 @@ test('a candidate is proven only if it passes every check on top of earlier fixe
     expected,
   );
   assert.equal(stopped, 'interrupted');
-  assert.deepEqual(stateOf(root), before);
+  assert.deepEqual(directorySnapshot(root), before);
   assert.deepEqual(scratchDatabases(postgres), []);
 });

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { mixExs, stateOf, writeProject } from '../support/lab';
+import { directorySnapshot, mixExs, writeProject } from '../support/lab';
 import { startVerify } from '../support/lab-cli';
-import { git, release } from '../support/lab-versions';
+import { commitAndTag, git } from '../support/lab-versions';
 
 const lock = (take: string) => `defmodule Shop do
   def start(_, _), do: Agent.start_link(fn -> :free end, name: Shop)
@@ -28,7 +28,7 @@ end
 `;
 
 test("verify distinguishes a fix from rejecting every call or silencing the rule, and caches the base commit's results", async () => {
-  const top = release('v1', {
+  const top = commitAndTag('v1', {
     'app/mix.exs': manifest,
     'app/lib/shop.ex': faulty,
     'app/test/test_helper.exs': 'ExUnit.start()',
@@ -39,7 +39,7 @@ test("verify distinguishes a fix from rejecting every call or silencing the rule
 
   writeProject({ '.claude/project-learnings.md': '# Ours\n' }, root);
   const learnings = () => readFileSync(path.join(root, '.claude/project-learnings.md'), 'utf8');
-  const otherFiles = () => stateOf(top).filter((entry) => !entry.includes('.claude'));
+  const otherFiles = () => directorySnapshot(top).filter((entry) => !entry.includes('.claude'));
   const untouched = otherFiles();
   const fixed = await verify('--format', 'json', '--write', '--root-cause', 'Check, then act.');
   assert.equal(fixed.status, 0, fixed.stderr);
@@ -92,7 +92,7 @@ test('verify reports missing prerequisites before running anything', async () =>
   await refuses(/not in a git repository.*git init/);
   git(root, 'init');
   await refuses(/no commit yet/);
-  release('v1', {}, root);
+  commitAndTag('v1', {}, root);
   await refuses(/cannot find the commit `v0`/, '--against', 'v0');
   await refuses(/--root-cause.*--write/, '--root-cause', 'No lock.');
   await refuses(/cannot be written/, '--write', 'missing/notes.md');

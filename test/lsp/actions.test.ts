@@ -2,25 +2,25 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { type CodeAction, type CodeActionContext, CodeActionTriggerKind, type MarkupContent } from 'vscode-languageserver/node';
-import { type Editor, isPublishedTo, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { type Editor, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
-import { elapsed, election, mended, quorum, timing, wonByHalf } from './texts';
+import { elapsed, election, fixedElection, quorum, timing, wonByHalf } from './texts';
 
-interface Opened {
+interface OpenDocument {
   readonly editor: Editor;
   readonly uri: string;
   /** The code actions on the first occurrence of a part of the text. */
   actionsOn(part: string, context?: Partial<CodeActionContext>): Promise<readonly CodeAction[]>;
 }
 
-async function opened(t: TestContext, text: string, options: Parameters<typeof startEditor>[2] = {}): Promise<Opened> {
+async function openDocument(t: TestContext, text: string, options: Parameters<typeof startEditor>[2] = {}): Promise<OpenDocument> {
   const editor = await startEditor(t, inMemory, options);
   const uri = uriOf(temporaryFolder(t), 'a.ex');
   await editor.open(uri, text);
   return { editor, uri, actionsOn: (part, context) => editor.codeActions(uri, rangeOf(editor.textOf(uri), part), context) };
 }
 
-async function applied({ editor, uri, actionsOn }: Opened, part: string, title: string): Promise<string> {
+async function applyAction({ editor, uri, actionsOn }: OpenDocument, part: string, title: string): Promise<string> {
   const actions = await actionsOn(part);
   const action = actions.find((candidate) => candidate.title === title);
   assert.ok(action, `no "${title}" among ${actions.map((candidate) => candidate.title).join(', ')}`);
@@ -32,12 +32,12 @@ const disableLine = `Disable ${quorum} for this line`;
 const disableFile = `Disable ${quorum} for this file`;
 
 test('all findings of a rule are fixed at once', async (t) => {
-  const document = await opened(t, election);
-  assert.equal(await applied(document, wonByHalf, `Fix all ${quorum} findings`), mended);
+  const document = await openDocument(t, election);
+  assert.equal(await applyAction(document, wonByHalf, `Fix all ${quorum} findings`), fixedElection);
 });
 
 test('an unsafe fix is not preferred', async (t) => {
-  const { actionsOn } = await opened(
+  const { actionsOn } = await openDocument(
     t,
     `defmodule A do\n  def f(table) do\n    :global.trans({A, table}, fn -> pop(table) end)\n  end\nend\n`,
   );
@@ -46,16 +46,16 @@ test('an unsafe fix is not preferred', async (t) => {
 });
 
 test('disabling a rule for a line inserts a suppression comment above it', async (t) => {
-  const document = await opened(t, election);
-  const text = await applied(document, wonByHalf, disableLine);
+  const document = await openDocument(t, election);
+  const text = await applyAction(document, wonByHalf, disableLine);
   assert.equal(text, election.replace(`    ${wonByHalf}`, `    # netsplit:disable-for-next-line ${quorum}\n    ${wonByHalf}`));
   assert.equal((await document.editor.diagnostics(document.uri)).length, 1);
 });
 
 test('disabling a rule extends an existing suppression comment', async (t) => {
   const above = '# netsplit:disable-for-next-line clock-wall-elapsed -- measured by hand';
-  const document = await opened(t, election.replace(`    ${wonByHalf}`, `    ${above}\n    ${wonByHalf}`));
-  const text = await applied(document, wonByHalf, disableLine);
+  const document = await openDocument(t, election.replace(`    ${wonByHalf}`, `    ${above}\n    ${wonByHalf}`));
+  const text = await applyAction(document, wonByHalf, disableLine);
   assert.ok(
     text.includes(`    # netsplit:disable-for-next-line clock-wall-elapsed, ${quorum} -- measured by hand\n    ${wonByHalf}`),
     text,
@@ -64,48 +64,48 @@ test('disabling a rule extends an existing suppression comment', async (t) => {
 
 test('a suppression comment keeps CRLF line endings and tab indentation', async (t) => {
   const text = election.replaceAll('\n', '\r\n').replaceAll('  ', '\t');
-  const document = await opened(t, text);
-  const disabled = await applied(document, wonByHalf, disableLine);
+  const document = await openDocument(t, text);
+  const disabled = await applyAction(document, wonByHalf, disableLine);
   assert.equal(disabled, text.replace(`\t\t${wonByHalf}`, `\t\t# netsplit:disable-for-next-line ${quorum}\r\n\t\t${wonByHalf}`));
 });
 
 test('line suppression is not offered inside a heredoc, and uses a trailing comment on its closing line', async (t) => {
   const inHeredoc = `defmodule A do\n  def f(votes, members) do\n    """\n    won: #{length(votes) >= div(length(members), 2)}\n    """\n  end\nend\n`;
-  const document = await opened(t, inHeredoc);
+  const document = await openDocument(t, inHeredoc);
   const titles = (await document.actionsOn(wonByHalf)).map(({ title }) => title);
   assert.ok(!titles.includes(disableLine), titles.join());
   assert.ok(titles.includes(disableFile), titles.join());
 
   const afterHeredoc = `defmodule A do\n  def f(votes, members) do\n    {"""\n    text\n    """, length(votes) >= div(length(members), 2)}\n  end\nend\n`;
   await document.editor.change(document.uri, afterHeredoc);
-  const text = await applied(document, wonByHalf, disableLine);
+  const text = await applyAction(document, wonByHalf, disableLine);
   assert.equal(text, afterHeredoc.replace(', 2)}', `, 2)} # netsplit:disable-for-this-line ${quorum}`));
 });
 
 test('file suppression goes below a shebang, and further rules extend the same comment', async (t) => {
   const script = `#!/usr/bin/env elixir\n${election}${timing}`;
-  const document = await opened(t, script);
-  const once = await applied(document, wonByHalf, disableFile);
+  const document = await openDocument(t, script);
+  const once = await applyAction(document, wonByHalf, disableFile);
   assert.equal(once, script.replace('\n', `\n# netsplit:disable-for-this-file ${quorum}\n`));
-  const twice = await applied(document, 'System.os_time(:millisecond) - started', `Disable ${elapsed} for this file`);
+  const twice = await applyAction(document, 'System.os_time(:millisecond) - started', `Disable ${elapsed} for this file`);
   assert.equal(twice, script.replace('\n', `\n# netsplit:disable-for-this-file ${quorum}, ${elapsed}\n`));
   assert.deepEqual(await document.editor.diagnostics(document.uri), []);
 });
 
 test('an unused suppression is tagged as unnecessary, and its fix removes it', async (t) => {
   const comment = `# netsplit:disable-for-next-line ${quorum} -- no longer`;
-  const document = await opened(t, mended.replace('    length(votes)', `    ${comment}\n    length(votes)`));
+  const document = await openDocument(t, fixedElection.replace('    length(votes)', `    ${comment}\n    length(votes)`));
   const [unused, ...others] = await document.editor.diagnostics(document.uri);
   assert.equal(others.length, 0);
   assert.equal(unused?.code, 'unused-suppression');
   assert.deepEqual(unused?.tags, [1]);
   const [remove] = await document.actionsOn(quorum, { only: ['quickfix'] });
   await document.editor.apply(remove ?? assert.fail('no fix'));
-  assert.equal(document.editor.textOf(document.uri), mended);
+  assert.equal(document.editor.textOf(document.uri), fixedElection);
 });
 
 test('code actions are filtered by the requested kinds, trigger and diagnostics', async (t) => {
-  const { editor, uri, actionsOn } = await opened(t, `${election}${timing}`);
+  const { editor, uri, actionsOn } = await openDocument(t, `${election}${timing}`);
   const kinds = async (context: Partial<CodeActionContext>) => [...new Set((await actionsOn(wonByHalf, context)).map(({ kind }) => kind))];
   assert.deepEqual(await kinds({ only: ['quickfix'] }), ['quickfix']);
   assert.deepEqual(await kinds({ only: ['source'] }), ['source.fixAll.netsplit']);
@@ -127,11 +127,11 @@ test('code actions are filtered by the requested kinds, trigger and diagnostics'
 });
 
 test('code without findings has no code actions', async (t) => {
-  const { actionsOn } = await opened(t, mended);
+  const { actionsOn } = await openDocument(t, fixedElection);
   assert.deepEqual(await actionsOn('defmodule'), []);
 });
 
-const simulates = { initializationOptions: { commands: ['netsplit.simulate'] } };
+const withSimulator = { initializationOptions: { commands: ['netsplit.simulate'] } };
 const simulationsOf = (actions: readonly CodeAction[]) =>
   actions.filter(({ command }) => command?.command === 'netsplit.simulate').map(({ title, command }) => [title, command?.arguments]);
 
@@ -143,7 +143,7 @@ test('the simulator action is offered only if the rule has a scenario and the cl
   end
 end
 `;
-  const { editor, uri, actionsOn } = await opened(t, both, simulates);
+  const { editor, uri, actionsOn } = await openDocument(t, both, withSimulator);
   assert.deepEqual(simulationsOf(await actionsOn(wonByHalf)), [['Show what happens in a partition', [{ preset: 'half-is-a-quorum' }]]]);
   const everything = { start: { line: 0, character: 0 }, end: { line: 99, character: 0 } };
   assert.deepEqual(simulationsOf(await editor.codeActions(uri, everything)), [
@@ -151,14 +151,14 @@ end
     ['Simulate a partition: quorum-from-visible-nodes', [{ preset: 'quorum-of-visible-nodes' }]],
   ]);
 
-  const withoutScenario = await opened(t, timing, simulates);
+  const withoutScenario = await openDocument(t, timing, withSimulator);
   assert.deepEqual(simulationsOf(await withoutScenario.actionsOn('System.os_time(:millisecond) - started')), []);
-  const withoutCommand = await opened(t, election);
+  const withoutCommand = await openDocument(t, election);
   assert.deepEqual(simulationsOf(await withoutCommand.actionsOn(wonByHalf)), []);
 });
 
 test('a minimal client gets unversioned edits and no commands', async (t) => {
-  const { editor, uri, actionsOn } = await opened(t, election, { capabilities: isPublishedTo });
+  const { editor, uri, actionsOn } = await openDocument(t, election, { capabilities: pushCapabilities });
   const actions = await actionsOn(wonByHalf);
   assert.ok(actions.every((action) => action.command === undefined && action.edit?.documentChanges === undefined));
   await editor.apply(actions[0] ?? assert.fail());
@@ -168,7 +168,7 @@ test('a minimal client gets unversioned edits and no commands', async (t) => {
 test('hover: a client without Markdown gets plain text, also on a rule id in a suppression comment', async (t) => {
   const comment = `# netsplit:disable-for-next-line ${quorum} -- two sides by design`;
   const text = election.replace(`    ${wonByHalf}`, `    ${comment}\n    ${wonByHalf}`);
-  const { editor, uri } = await opened(t, text, { capabilities: isPublishedTo });
+  const { editor, uri } = await openDocument(t, text, { capabilities: pushCapabilities });
   const hoverOn = async (part: string) => editor.hover(uri, rangeOf(text, part).start);
   const hover = (await hoverOn(quorum)) ?? assert.fail('no hover');
   assert.equal(textAt(text, hover.range ?? assert.fail()), quorum);

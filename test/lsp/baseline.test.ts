@@ -10,7 +10,7 @@ import { type Transport, worker } from './transports';
 
 const configuration = '{ "baseline": "known.json" }';
 
-async function opened(t: TestContext, transport: Transport, text: string) {
+async function openWithBaseline(t: TestContext, transport: Transport, text: string) {
   const cwd = temporaryFolder(t);
   write(cwd, { '.netsplit.json': configuration, 'lib/a.ex': text });
   const editor = await startEditor(t, transport, { folders: [uriOf(cwd)] });
@@ -27,7 +27,7 @@ async function opened(t: TestContext, transport: Transport, text: string) {
 }
 
 test('in a browser, a baseline hides squiggles, hovers and fixes as soon as it is written', async (t) => {
-  const { cwd, editor, uri, lines, record } = await opened(t, worker, election);
+  const { cwd, editor, uri, lines, record } = await openWithBaseline(t, worker, election);
   const range = rangeOf(election, wonByHalf);
   const missing = await editor.published(uriOf(cwd, '.netsplit.json'), ({ diagnostics }) => diagnostics.length > 0);
   assert.equal(textAt(configuration, missing.diagnostics[0]!.range), '"known.json"');
@@ -52,7 +52,7 @@ test('in a browser, a baseline hides squiggles, hovers and fixes as soon as it i
 test('when a baselined mistake is repeated above it, only the new one is reported and fixed', async (t) => {
   const mistake = (name: string) => `  def ${name}(id), do: with({:ok, members} <- :ra.members(id), do: members)\n`;
   const moduleOf = (...functions: string[]) => `defmodule A do\n${functions.join('')}end\n`;
-  const { editor, uri, lines, record } = await opened(t, inMemory, moduleOf(mistake('old'), mistake('older')));
+  const { editor, uri, lines, record } = await openWithBaseline(t, inMemory, moduleOf(mistake('old'), mistake('older')));
   assert.deepEqual(await lines(), [1, 2]);
   await record();
   await editor.change(uri, moduleOf(mistake('new'), mistake('old'), mistake('older')));

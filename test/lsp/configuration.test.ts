@@ -4,15 +4,15 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { DiagnosticSeverity, FileChangeType } from 'vscode-languageserver/node';
-import { type Editor, isPublishedTo, pulls, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { type Editor, pullCapabilities, pushCapabilities, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
-import { election, mended, quorum } from './texts';
+import { election, fixedElection, quorum } from './texts';
 import { worker } from './transports';
 
-const rulesAre = (level: string): string => JSON.stringify({ rules: { [quorum]: level } });
+const configWithLevel = (level: string): string => JSON.stringify({ rules: { [quorum]: level } });
 const severitiesOf = async (editor: Editor, uri: string) => [...new Set((await editor.diagnostics(uri)).map(({ severity }) => severity))];
 
-async function announce(editor: Editor, uri: string, type: FileChangeType): Promise<void> {
+async function notifyFileChange(editor: Editor, uri: string, type: FileChangeType): Promise<void> {
   const refreshed = editor.refresh();
   await editor.changeFiles([{ uri, type }]);
   await refreshed;
@@ -43,7 +43,7 @@ test('the server requests the settings at startup and after each change', async 
 test('a client without workspace/configuration passes settings at initialization and in change notifications', async (t) => {
   const uri = uriOf(temporaryFolder(t), 'election.ex');
   const initializationOptions = { settings: { rules: { [quorum]: 'hint' } } };
-  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo, initializationOptions });
+  const editor = await startEditor(t, inMemory, { capabilities: pushCapabilities, initializationOptions });
   await editor.open(uri, election);
   await editor.published(uri, ({ diagnostics }) => diagnostics[0]?.severity === DiagnosticSeverity.Hint);
   await editor.connection.sendNotification('workspace/didChangeConfiguration', { settings: { netsplit: { rules: { [quorum]: 'off' } } } });
@@ -59,22 +59,22 @@ for (const transport of [inMemory, worker]) {
     await editor.open(uri, election);
     assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Hint]);
 
-    writeFileSync(file, rulesAre('warning'));
-    await announce(editor, uriOf(file), FileChangeType.Created);
+    writeFileSync(file, configWithLevel('warning'));
+    await notifyFileChange(editor, uriOf(file), FileChangeType.Created);
     assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Warning]);
 
     writeFileSync(file, JSON.stringify({ exclude: ['lib/shop'] }));
-    await announce(editor, uriOf(file), FileChangeType.Changed);
+    await notifyFileChange(editor, uriOf(file), FileChangeType.Changed);
     assert.deepEqual(await editor.diagnostics(uri), []);
 
     const nearer = path.join(folder, 'lib/.netsplit.json');
-    writeFileSync(nearer, rulesAre('info'));
-    await announce(editor, uriOf(nearer), FileChangeType.Created);
+    writeFileSync(nearer, configWithLevel('info'));
+    await notifyFileChange(editor, uriOf(nearer), FileChangeType.Created);
     assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Information]);
 
     for (const gone of [nearer, file]) {
       rmSync(gone);
-      await announce(editor, uriOf(gone), FileChangeType.Deleted);
+      await notifyFileChange(editor, uriOf(gone), FileChangeType.Deleted);
     }
     assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Hint]);
   });
@@ -84,7 +84,7 @@ test('an invalid .netsplit.json gets a diagnostic, and the last valid configurat
   const folder = temporaryFolder(t, 'shop');
   const file = path.join(folder, '.netsplit.json');
   const configuration = uriOf(file);
-  writeFileSync(file, rulesAre('info'));
+  writeFileSync(file, configWithLevel('info'));
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/shop/election.ex');
   await editor.open(uri, election);
@@ -93,7 +93,7 @@ test('an invalid .netsplit.json gets a diagnostic, and the last valid configurat
 
   const wrong = '{\n  // 👩‍🚀\n  "rules": { "quorum-half-is-not-majorty": "hint" }\n}\n';
   writeFileSync(file, wrong);
-  await announce(editor, configuration, FileChangeType.Changed);
+  await notifyFileChange(editor, configuration, FileChangeType.Changed);
   const { diagnostics } = await editor.published(configuration, () => true);
   assert.deepEqual(
     diagnostics.map(({ range, severity, source }) => [textAt(wrong, range), severity, source]),
@@ -104,7 +104,7 @@ test('an invalid .netsplit.json gets a diagnostic, and the last valid configurat
 
   // While the file is open, the editor's text overrides the one on disk.
   await editor.open(configuration, wrong, 'jsonc');
-  await editor.change(configuration, rulesAre('hint'));
+  await editor.change(configuration, configWithLevel('hint'));
   await editor.published(configuration, (params) => params.diagnostics.length === 0);
   assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Hint]);
   assert.deepEqual(await editor.diagnostics(configuration), []);
@@ -112,7 +112,7 @@ test('an invalid .netsplit.json gets a diagnostic, and the last valid configurat
   await editor.published(configuration, (params) => params.diagnostics.length === 1);
 
   rmSync(file);
-  await announce(editor, configuration, FileChangeType.Deleted);
+  await notifyFileChange(editor, configuration, FileChangeType.Deleted);
   await editor.published(configuration, (params) => params.diagnostics.length === 0);
   assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Error]);
 });
@@ -134,8 +134,8 @@ test('an invalid root .netsplit.json is reported before any file is opened, but 
   assert.deepEqual([...new Set(editor.publications.map(({ uri }) => uri))], [uriOf(folder, '.netsplit.json')]);
 });
 
-for (const capabilities of [pulls, isPublishedTo]) {
-  test(`with run: onSave, findings update only on save (${capabilities === pulls ? 'pulled' : 'published'})`, async (t) => {
+for (const capabilities of [pullCapabilities, pushCapabilities]) {
+  test(`with run: onSave, findings update only on save (${capabilities === pullCapabilities ? 'pulled' : 'published'})`, async (t) => {
     const folder = temporaryFolder(t);
     const settings = { run: 'onSave' };
     const editor = await startEditor(t, inMemory, {
@@ -147,13 +147,15 @@ for (const capabilities of [pulls, isPublishedTo]) {
     const uri = uriOf(folder, 'election.ex');
     await editor.open(uri, election);
     const count = async (): Promise<number> =>
-      capabilities === pulls ? (await editor.diagnostics(uri)).length : (await editor.published(uri, () => true)).diagnostics.length;
+      capabilities === pullCapabilities
+        ? (await editor.diagnostics(uri)).length
+        : (await editor.published(uri, () => true)).diagnostics.length;
     assert.equal(await count(), 2);
-    await editor.change(uri, mended);
+    await editor.change(uri, fixedElection);
     // A round trip, to make sure that the server has received the change.
     await editor.codeActions(uri, { start: { line: 0, character: 0 }, end: { line: 0, character: 0 } });
     assert.equal(await count(), 2);
-    const refreshed = capabilities === pulls ? editor.refresh() : editor.published(uri, ({ version }) => version === 2);
+    const refreshed = capabilities === pullCapabilities ? editor.refresh() : editor.published(uri, ({ version }) => version === 2);
     await editor.save(uri);
     await refreshed;
     assert.equal(await count(), 0);

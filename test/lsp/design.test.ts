@@ -6,7 +6,7 @@ import { electionFile, electionIn, umbrella } from '../support/design-project';
 import { rangeOf, startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
-async function opened(t: TestContext, commands: readonly string[], text = umbrella[electionFile]) {
+async function openElection(t: TestContext, commands: readonly string[], text = umbrella[electionFile]) {
   const folder = temporaryFolder(t);
   write(folder, umbrella);
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], initializationOptions: { commands } });
@@ -25,7 +25,7 @@ async function opened(t: TestContext, commands: readonly string[], text = umbrel
 }
 
 test("Design this… passes an election's module and project to the wizard, and is not offered for a wrong quorum", async (t) => {
-  const { designsOn, project } = await opened(t, ['netsplit.design']);
+  const { designsOn, project } = await openElection(t, ['netsplit.design']);
   assert.deepEqual(await designsOn('leader_dead?()'), [
     ['Design this…', 'netsplit.design', [{ answers: { kind: 'leader', name: 'Shop.Leader' }, project }]],
   ]);
@@ -33,11 +33,11 @@ test("Design this… passes an election's module and project to the wizard, and 
 });
 
 test('Design this… names the innermost module', async (t) => {
-  const { designsOn } = await opened(t, ['netsplit.design'], `defmodule Shop.Jobs do\n${electionIn('Runner')}end\n`);
+  const { designsOn } = await openElection(t, ['netsplit.design'], `defmodule Shop.Jobs do\n${electionIn('Runner')}end\n`);
   assert.match(JSON.stringify(await designsOn('leader_dead?()')), /"name":"Shop\.Jobs\.Runner"/);
 });
 
 test('Design this… is not offered to a client without the wizard', async (t) => {
-  const { designsOn } = await opened(t, ['netsplit.explainRule', 'netsplit.simulate']);
+  const { designsOn } = await openElection(t, ['netsplit.explainRule', 'netsplit.simulate']);
   assert.deepEqual(await designsOn('leader_dead?()'), []);
 });

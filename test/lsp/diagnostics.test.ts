@@ -4,51 +4,51 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { type Diagnostic, DiagnosticSeverity } from 'vscode-languageserver/node';
-import { type Editor, isPublishedTo, pulls, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { type Editor, pullCapabilities, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
-import { elapsed, election, mended, quorum, timing, wonByHalf, writtenByHalf } from './texts';
+import { elapsed, election, fixedElection, quorum, timing, wonByHalf, writtenByHalf } from './texts';
 import { worker } from './transports';
 
 const codesOf = (diagnostics: readonly Diagnostic[]) => diagnostics.map(({ code }) => code);
-const placesIn = (text: string, diagnostics: readonly Diagnostic[]) => diagnostics.map(({ range }) => textAt(text, range));
+const underlinedTexts = (text: string, diagnostics: readonly Diagnostic[]) => diagnostics.map(({ range }) => textAt(text, range));
 
 test('a push client gets versioned diagnostics, which are cleared on close', async (t) => {
-  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
+  const editor = await startEditor(t, inMemory, { capabilities: pushCapabilities });
   assert.equal(editor.initialized.capabilities.diagnosticProvider, undefined);
   const uri = uriOf(temporaryFolder(t), 'election.ex');
   await editor.open(uri, election);
   const opened = await editor.published(uri, ({ version }) => version === 1);
-  assert.deepEqual(placesIn(election, opened.diagnostics), [wonByHalf, writtenByHalf]);
+  assert.deepEqual(underlinedTexts(election, opened.diagnostics), [wonByHalf, writtenByHalf]);
   await editor.change(uri, ' + 1', { start: { line: 2, character: 44 }, end: { line: 2, character: 44 } });
   const changed = await editor.published(uri, ({ version }) => version === 2);
-  assert.deepEqual(placesIn(editor.textOf(uri), changed.diagnostics), [writtenByHalf]);
+  assert.deepEqual(underlinedTexts(editor.textOf(uri), changed.diagnostics), [writtenByHalf]);
   await editor.close(uri);
   await editor.published(uri, ({ version, diagnostics }) => version === undefined && diagnostics.length === 0);
 });
 
 test('a burst of changes publishes few diagnostics updates, ending with the latest text', async (t) => {
-  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
+  const editor = await startEditor(t, inMemory, { capabilities: pushCapabilities });
   const uri = uriOf(temporaryFolder(t), 'election.ex');
-  await editor.open(uri, mended);
+  await editor.open(uri, fixedElection);
   for (let i = 0; i < 49; i++) await editor.change(uri, `# ${i}\n`, { start: { line: 0, character: 0 }, end: { line: 0, character: 0 } });
-  await editor.change(uri, election, rangeOf(editor.textOf(uri), mended));
+  await editor.change(uri, election, rangeOf(editor.textOf(uri), fixedElection));
   const { diagnostics } = await editor.published(uri, ({ version }) => version === 51);
-  assert.deepEqual(placesIn(editor.textOf(uri), diagnostics), [wonByHalf, writtenByHalf]);
+  assert.deepEqual(underlinedTexts(editor.textOf(uri), diagnostics), [wonByHalf, writtenByHalf]);
   assert.ok(editor.publications.length < 10, `${editor.publications.length} publications`);
 });
 
 test('after a burst of changes a pull answers for the newest text', async (t) => {
   const editor = await startEditor(t, inMemory);
   const uri = uriOf(temporaryFolder(t), 'election.ex');
-  await editor.open(uri, mended);
+  await editor.open(uri, fixedElection);
   const pending: Promise<unknown>[] = [];
   for (let i = 0; i < 49; i++) {
     await editor.change(uri, '\n', { start: { line: 0, character: 0 }, end: { line: 0, character: 0 } });
     pending.push(editor.pull(uri));
   }
-  await editor.change(uri, election, rangeOf(editor.textOf(uri), mended));
+  await editor.change(uri, election, rangeOf(editor.textOf(uri), fixedElection));
   const diagnostics = await editor.diagnostics(uri);
-  assert.deepEqual(placesIn(editor.textOf(uri), diagnostics), [wonByHalf, writtenByHalf]);
+  assert.deepEqual(underlinedTexts(editor.textOf(uri), diagnostics), [wonByHalf, writtenByHalf]);
   await Promise.all(pending);
 });
 
@@ -61,7 +61,7 @@ for (const [name, text] of [
     const editor = await startEditor(t, inMemory);
     const uri = uriOf(temporaryFolder(t), 'election.ex');
     await editor.open(uri, text);
-    const places = placesIn(text, await editor.diagnostics(uri));
+    const places = underlinedTexts(text, await editor.diagnostics(uri));
     assert.equal(places.at(-1), writtenByHalf);
     const fixAll = (await editor.codeActions(uri, rangeOf(text, writtenByHalf))).find(({ title }) => title.startsWith('Fix all'));
     await editor.apply(fixAll ?? assert.fail('nothing to fix'));
@@ -160,7 +160,7 @@ test('adding a file to .gitignore removes it from the project', async (t) => {
 
 test('without file watching, the server rereads the disk on save', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const { workspace, ...others } = pulls;
+  const { workspace, ...others } = pullCapabilities;
   const capabilities = { ...others, workspace: { ...workspace, didChangeWatchedFiles: { dynamicRegistration: false } } };
   const editor = await startEditor(t, inMemory, { capabilities, folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/shop/timing.ex');

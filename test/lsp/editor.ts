@@ -34,7 +34,7 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Server, Transport } from './transports';
 
 /** The capabilities of VS Code's client that the server reads, including pull diagnostics. */
-export const pulls: ClientCapabilities = {
+export const pullCapabilities: ClientCapabilities = {
   workspace: {
     configuration: true,
     didChangeConfiguration: { dynamicRegistration: true },
@@ -59,7 +59,7 @@ export const pulls: ClientCapabilities = {
 };
 
 /** A minimal client: push diagnostics only, no dynamic registration and no `workspace/configuration`. */
-export const isPublishedTo: ClientCapabilities = {
+export const pushCapabilities: ClientCapabilities = {
   textDocument: {
     codeAction: { codeActionLiteralSupport: { codeActionKind: { valueSet: [] } } },
     hover: { contentFormat: ['plaintext'] },
@@ -168,7 +168,7 @@ export async function startEditor(t: Pick<TestContext, 'after'>, transport: Tran
   const params: InitializeParams = {
     processId: process.pid,
     rootUri: options.folders?.[0] ?? null,
-    capabilities: options.capabilities ?? pulls,
+    capabilities: options.capabilities ?? pullCapabilities,
     initializationOptions: { ...(!transport.hasDisk && { files: true }), ...own },
     workspaceFolders: options.folders?.map((uri) => ({ uri, name: path.basename(uri) })) ?? null,
   };

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { MarkupContent } from 'vscode-languageserver/node';
-import { type Editor, isPublishedTo, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { type Editor, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
-import { mended, wonByHalf } from './texts';
+import { fixedElection, wonByHalf } from './texts';
 import { type Transport, worker } from './transports';
 
 const pages = { initializationOptions: { pages: 'file:///extension/docs/rules/' } };
@@ -67,8 +67,8 @@ test("a distributed call's hover explains its partition behaviour, and other cod
 });
 
 test('a plain-text client gets no Markdown, and a standalone file has no cluster size marked', async (t) => {
-  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
-  await editor.open('untitled:Untitled-1', `${mended}:ra.local_query(id, fun)\n`);
+  const editor = await startEditor(t, inMemory, { capabilities: pushCapabilities });
+  await editor.open('untitled:Untitled-1', `${fixedElection}:ra.local_query(id, fun)\n`);
   const quorum = (await hoverOn(editor, 'untitled:Untitled-1', wonByHalf)) ?? assert.fail('no hover');
   assert.match(quorum.value, /^Quorum of length\(members\): /);
   assert.match(quorum.value, /\n\| 5 \| 3 \| 2 \| \|\n/);

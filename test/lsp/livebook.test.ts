@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { CodeAction } from 'vscode-languageserver';
-import { elapsed } from '../cli/netsplit';
+import { elapsedSource } from '../cli/netsplit';
 import { startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
@@ -10,7 +10,7 @@ test('a notebook has diagnostics on its lines, and edits stay in its cells', asy
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lab.livemd');
-  await editor.open(uri, `# Lab\n\n\`\`\`elixir\n${elapsed}\`\`\`\n`, 'markdown');
+  await editor.open(uri, `# Lab\n\n\`\`\`elixir\n${elapsedSource}\`\`\`\n`, 'markdown');
   const diagnostics = await editor.diagnostics(uri);
   assert.deepEqual(
     diagnostics.map(({ code, range }) => [code, range.start.line]),

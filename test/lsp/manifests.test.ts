@@ -5,7 +5,7 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { MarkupContent, WorkspaceDiagnosticReport } from 'vscode-languageserver/node';
 import { lintedDocuments } from '../../core/workspace/protocol';
-import { type Editor, isPublishedTo, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { type Editor, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
 import { worker } from './transports';
 
@@ -43,13 +43,13 @@ function write(folder: string, files: Readonly<Record<string, string>>): void {
   }
 }
 
-interface Opened {
+interface OpenDocument {
   readonly editor: Editor;
   readonly uri: string;
 }
 
 /** Starts an editor on the `shop` fixture and opens one document in it. */
-async function opened(t: TestContext, file: string, text: string, languageId: string): Promise<Opened> {
+async function openDocument(t: TestContext, file: string, text: string, languageId: string): Promise<OpenDocument> {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, file);
@@ -57,7 +57,7 @@ async function opened(t: TestContext, file: string, text: string, languageId: st
   return { editor, uri };
 }
 
-async function applied({ editor, uri }: Opened, title: string): Promise<string> {
+async function applyAction({ editor, uri }: OpenDocument, title: string): Promise<string> {
   const actions = await editor.codeActions(uri, rangeOf(editor.textOf(uri), cookie));
   const action = actions.find((candidate) => candidate.title === title);
   assert.ok(action, `no "${title}" among ${actions.map((candidate) => candidate.title).join(', ')}`);
@@ -91,7 +91,7 @@ for (const transport of [inMemory, worker]) {
 
 test('manifest findings are pushed to a client that does not pull, and cleared when fixed', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], capabilities: isPublishedTo });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], capabilities: pushCapabilities });
   const uri = uriOf(folder, 'deploy/shop.yaml');
   await editor.open(uri, deployment, 'yaml');
   await editor.published(uri, ({ diagnostics }) => diagnostics.length === 1);
@@ -128,7 +128,7 @@ test('unrelated or half-typed YAML and other file types get no findings', async 
 });
 
 test('the hover on a manifest finding names its rule', async (t) => {
-  const { editor, uri } = await opened(t, 'deploy/shop.yaml', deployment, 'yaml');
+  const { editor, uri } = await openDocument(t, 'deploy/shop.yaml', deployment, 'yaml');
   const hover = await editor.hover(uri, rangeOf(deployment, cookie).start);
   assert.match((hover!.contents as MarkupContent).value, /cluster-secrets/);
 });
@@ -136,18 +136,18 @@ test('the hover on a manifest finding names its rule', async (t) => {
 test('suppression comments are inserted correctly in YAML, vm.args and Dockerfiles', async (t) => {
   const line = `Disable ${secrets} for this line`;
   const above = `# netsplit:disable-for-next-line ${secrets}\n`;
-  const yaml = await opened(t, 'deploy/shop.yaml', deployment, 'yaml');
-  assert.equal(await applied(yaml, line), deployment.replace('            - { name', `            ${above}            - { name`));
+  const yaml = await openDocument(t, 'deploy/shop.yaml', deployment, 'yaml');
+  assert.equal(await applyAction(yaml, line), deployment.replace('            - { name', `            ${above}            - { name`));
   assert.deepEqual(await yaml.editor.diagnostics(yaml.uri), []);
 
-  const flags = await opened(t, 'rel/vm.args.eex', args, 'plaintext');
-  assert.equal(await applied(flags, line), args.replace('-setcookie', `${above}-setcookie`));
+  const flags = await openDocument(t, 'rel/vm.args.eex', args, 'plaintext');
+  assert.equal(await applyAction(flags, line), args.replace('-setcookie', `${above}-setcookie`));
 
-  const docker = await opened(t, 'Dockerfile', image, 'dockerfile');
-  assert.equal(await applied(docker, line), image.replace('    RELEASE', `    ${above}    RELEASE`));
+  const docker = await openDocument(t, 'Dockerfile', image, 'dockerfile');
+  assert.equal(await applyAction(docker, line), image.replace('    RELEASE', `    ${above}    RELEASE`));
   await docker.editor.change(docker.uri, image);
   const file = `# netsplit:disable-for-this-file ${secrets}\n`;
-  assert.equal(await applied(docker, `Disable ${secrets} for this file`), image.replace('FROM', `${file}FROM`));
+  assert.equal(await applyAction(docker, `Disable ${secrets} for this file`), image.replace('FROM', `${file}FROM`));
 });
 
 test("editing code updates a manifest's findings, and vice versa", async (t) => {

@@ -4,21 +4,21 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { FileChangeType, type WorkspaceDiagnosticReport } from 'vscode-languageserver/node';
-import { isPublishedTo, pulls, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { pullCapabilities, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
-import { election, mended, quorum, wonByHalf, writtenByHalf } from './texts';
+import { election, fixedElection, quorum, wonByHalf, writtenByHalf } from './texts';
 import { stdio, worker } from './transports';
 
 const top = { start: { line: 0, character: 0 }, end: { line: 0, character: 0 } };
 const isError = ({ type }: { readonly type: number }): boolean => type === 1;
 
 /** Makes the module name unique by appending `i`. */
-const numbered = (text: string, i: number): string => text.replace('Shop.Election', `Shop.Election${i}`);
+const withUniqueModule = (text: string, i: number): string => text.replace('Shop.Election', `Shop.Election${i}`);
 
 for (const [name, transport, capabilities] of [
-  ['pulled', inMemory, pulls],
-  ['pulled from a worker', worker, pulls],
-  ['published', stdio, isPublishedTo],
+  ['pulled', inMemory, pullCapabilities],
+  ['pulled from a worker', worker, pullCapabilities],
+  ['published', stdio, pushCapabilities],
 ] as const) {
   test(`200 files opened and changed at once get the diagnostics of their latest text (${name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
@@ -26,14 +26,14 @@ for (const [name, transport, capabilities] of [
     const files = Array.from({ length: 200 }, (_, i) => ({ i, uri: uriOf(folder, `lib/shop/election_${i}.ex`) }));
     const earlier: Promise<unknown>[] = [];
     for (const { i, uri } of files) {
-      await editor.open(uri, numbered(i % 2 === 0 ? election : mended, i));
-      if (capabilities === pulls) earlier.push(editor.pull(uri));
+      await editor.open(uri, withUniqueModule(i % 2 === 0 ? election : fixedElection, i));
+      if (capabilities === pullCapabilities) earlier.push(editor.pull(uri));
     }
     // Swap the texts: faulty files become correct, and correct ones faulty.
-    for (const { i, uri } of files) await editor.change(uri, numbered(i % 2 === 0 ? mended : election, i));
+    for (const { i, uri } of files) await editor.change(uri, withUniqueModule(i % 2 === 0 ? fixedElection : election, i));
     for (const { i, uri } of files) {
       const diagnostics =
-        capabilities === pulls
+        capabilities === pullCapabilities
           ? await editor.diagnostics(uri)
           : (await editor.published(uri, ({ version }) => version === 2)).diagnostics.filter(({ code }) => code === quorum);
       assert.deepEqual(
@@ -49,7 +49,7 @@ for (const [name, transport, capabilities] of [
 
 test('typing in several files at once: published versions never go backwards, and the last is correct', async (t) => {
   const folder = temporaryFolder(t);
-  const editor = await startEditor(t, stdio, { capabilities: isPublishedTo, folders: [uriOf(folder)] });
+  const editor = await startEditor(t, stdio, { capabilities: pushCapabilities, folders: [uriOf(folder)] });
   const uris = Array.from({ length: 5 }, (_, i) => uriOf(folder, `election_${i}.ex`));
   for (const uri of uris) await editor.open(uri, election);
   for (let round = 0; round < 30; round++) {
@@ -57,7 +57,7 @@ test('typing in several files at once: published versions never go backwards, an
     // A round trip gives the server time to lint between bursts.
     if (round % 10 === 9) await editor.codeActions(uris[0] ?? '', top);
   }
-  for (const uri of uris) await editor.change(uri, mended);
+  for (const uri of uris) await editor.change(uri, fixedElection);
   for (const uri of uris) {
     const last = await editor.published(uri, ({ version }) => version === 32);
     assert.deepEqual(last.diagnostics, []);
@@ -71,7 +71,7 @@ test('typing in several files at once: published versions never go backwards, an
 });
 
 test('a 2 MiB file is linted in full, loses its findings above the limit, and regains them below it', async (t) => {
-  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
+  const editor = await startEditor(t, inMemory, { capabilities: pushCapabilities });
   const uri = uriOf(temporaryFolder(t), 'data.ex');
   const line = `# ${'x'.repeat(125)}\n`;
   const filled = line.repeat(Math.floor((2 * 1024 * 1024 - election.length) / line.length));
@@ -91,7 +91,7 @@ test('a 2 MiB file is linted in full, loses its findings above the limit, and re
 
 test('deleting a folder during linting leaves no request unanswered, and open documents keep working', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  for (let i = 0; i < 300; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), numbered(election, i));
+  for (let i = 0; i < 300; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), withUniqueModule(election, i));
   const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   const uri = uriOf(folder, 'lib/shop/election.ex');
   await editor.open(uri, election);
@@ -108,7 +108,7 @@ test('deleting a folder during linting leaves no request unanswered, and open do
     { uri: uriOf(folder, 'lib/copy_1.ex'), type: FileChangeType.Deleted },
   ]);
   await Promise.all(pending);
-  await editor.change(uri, mended);
+  await editor.change(uri, fixedElection);
   assert.deepEqual(await editor.diagnostics(uri), []);
   await editor.change(uri, election);
   assert.equal((await editor.diagnostics(uri)).length, 2);
@@ -127,7 +127,7 @@ test('deleting a folder during linting leaves no request unanswered, and open do
 
 test("removing a workspace folder during linting clears only that folder's findings", async (t) => {
   const [leaving, staying] = [temporaryFolder(t, 'shop'), temporaryFolder(t, 'shop')];
-  for (let i = 0; i < 100; i++) writeFileSync(path.join(leaving, `lib/copy_${i}.ex`), numbered(election, i));
+  for (let i = 0; i < 100; i++) writeFileSync(path.join(leaving, `lib/copy_${i}.ex`), withUniqueModule(election, i));
   const folders = [uriOf(leaving), uriOf(staying)];
   const editor = await startEditor(t, inMemory, { folders, settings: { workspaceDiagnostics: 'all' } });
   await editor.registered('workspace/didChangeWatchedFiles');
@@ -156,7 +156,7 @@ test('an untitled document gets diagnostics, hovers and fixes', async (t) => {
   assert.ok(await editor.hover(uri, rangeOf(election, wonByHalf).start));
   const [, fixAll] = await editor.codeActions(uri, rangeOf(election, wonByHalf));
   await editor.apply(fixAll ?? assert.fail('nothing to fix'));
-  assert.equal(editor.textOf(uri), mended);
+  assert.equal(editor.textOf(uri), fixedElection);
   assert.deepEqual(await editor.diagnostics(uri), []);
 });
 

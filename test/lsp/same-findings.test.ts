@@ -5,7 +5,7 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { WorkspaceDiagnosticReport } from 'vscode-languageserver/node';
-import { asProcess, directory, elapsed, late, mix } from '../cli/netsplit';
+import { asProcess, directory, elapsedSource, mix, otpDependentSource } from '../cli/netsplit';
 import { startEditor, uriOf } from './editor';
 import { stdio } from './transports';
 
@@ -42,25 +42,25 @@ test('the server and the CLI agree on nested projects, ignored and symlinked fol
   const cwd = directory(t, {
     '.gitignore': 'generated/\nLOCAL.ex\n/app/inner\n',
     '.netsplit.json': level('hint'),
-    'lone.ex': elapsed,
+    'lone.ex': elapsedSource,
     Dockerfile: secret,
     'app/mix.exs': mix,
     'app/.tool-versions': 'erlang 27.1\n',
-    'app/lib/late.ex': late,
-    'app/lib/local.ex': elapsed,
-    'app/lib/generated/a.ex': elapsed,
+    'app/lib/late.ex': otpDependentSource,
+    'app/lib/local.ex': elapsedSource,
+    'app/lib/generated/a.ex': elapsedSource,
     'app/tools/two/mix.exs': mix,
     'app/tools/two/Dockerfile': secret,
-    'app/tools/two/lib/late.ex': late,
-    'app/deps/d/lib/d.ex': elapsed,
+    'app/tools/two/lib/late.ex': otpDependentSource,
+    'app/deps/d/lib/d.ex': elapsedSource,
     'umbrella/mix.exs': 'defmodule U do\n  use Mix.Project\n  def project, do: [apps_path: "apps", version: "1.0.0"]\nend\n',
     'umbrella/.tool-versions': 'erlang 27.1\n',
     'umbrella/apps/one/mix.exs': mix,
     'umbrella/apps/one/.netsplit.json': level('error'),
-    'umbrella/apps/one/lib/late.ex': late,
+    'umbrella/apps/one/lib/late.ex': otpDependentSource,
     'umbrella/other/mix.exs': mix,
-    'umbrella/other/lib/late.ex': late,
-    'shared/s.ex': elapsed,
+    'umbrella/other/lib/late.ex': otpDependentSource,
+    'shared/s.ex': elapsedSource,
   });
   symlinkSync('../../shared', path.join(cwd, 'app/lib/shared'));
   const found = await inTerminal(cwd);
@@ -81,7 +81,7 @@ test('the server and the CLI agree on nested projects, ignored and symlinked fol
 });
 
 test('a git-ignored folder is linted when it is opened directly', async (t) => {
-  const cwd = directory(t, { '.gitignore': 'scratch/\n', 'scratch/mix.exs': mix, 'scratch/lib/a.ex': elapsed });
+  const cwd = directory(t, { '.gitignore': 'scratch/\n', 'scratch/mix.exs': mix, 'scratch/lib/a.ex': elapsedSource });
   const opened = path.join(cwd, 'scratch');
   const found = await inTerminal(opened);
   assert.deepEqual(found, ['lib/a.ex:5 warning clock-wall-elapsed']);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { SemanticTokens } from 'vscode-languageserver';
 import { semanticTokenTypes } from '../../core/workspace/protocol';
-import { type Editor, pulls, startEditor, temporaryFolder, uriOf } from './editor';
+import { type Editor, pullCapabilities, startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 import { worker } from './transports';
 
@@ -53,7 +53,9 @@ test('the server does not advertise semantic tokens, even to a client that suppo
     tokenModifiers: [],
     formats: ['relative' as const],
   };
-  const editor = await startEditor(t, inMemory, { capabilities: { ...pulls, textDocument: { ...pulls.textDocument, semanticTokens } } });
+  const editor = await startEditor(t, inMemory, {
+    capabilities: { ...pullCapabilities, textDocument: { ...pullCapabilities.textDocument, semanticTokens } },
+  });
   await editor.registered('textDocument/diagnostic');
   assert.equal(editor.initialized.capabilities.semanticTokensProvider, undefined);
   assert.ok(!editor.registrations.some(({ method }) => method.includes('semanticTokens')));

@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { type CodeAction, DiagnosticSeverity, type Hover, type MarkupContent } from 'vscode-languageserver/node';
 import { rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
-import { election, mended, quorum as rule, timing } from './texts';
+import { election, fixedElection, quorum as rule, timing } from './texts';
 import { nodeIpc, plainStdio, socket, worker } from './transports';
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string };
@@ -89,7 +89,7 @@ for (const transport of [plainStdio, nodeIpc, socket, worker]) {
     assert.equal(others.length, 0);
     await editor.apply(fixAll ?? assert.fail('there is no action that fixes all'));
     assert.equal(editor.textOf(uri), before + timing.replaceAll('os_time', 'monotonic_time'));
-    await editor.change(uri, mended);
+    await editor.change(uri, fixedElection);
     assert.deepEqual(await editor.diagnostics(uri), []);
 
     // The severity rises once .tool-versions shows that the project runs on OTP 27.

@@ -15,19 +15,19 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import { SnippetParser } from 'vscode-snippet-parser';
 import { shapesProject } from '../support/edit-shapes';
 import { oneCause, zones } from '../support/one-cause';
-import { pulls, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { pullCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
-const modern = {
-  ...pulls,
+const snippetCapabilities = {
+  ...pullCapabilities,
   workspace: {
-    ...pulls.workspace,
+    ...pullCapabilities.workspace,
     workspaceEdit: { documentChanges: true, snippetEditSupport: true, resourceOperations: ['create' as const] },
   },
 };
 
 /** Opens `lib/prices.ex`, with `text` if given, in a project that shows no sign of a cluster. */
-async function opened(t: TestContext, text: string | undefined, capabilities = pulls, files: Record<string, string> = {}) {
+async function openDocument(t: TestContext, text: string | undefined, capabilities = pullCapabilities, files: Record<string, string> = {}) {
   const folder = temporaryFolder(t, 'no-cluster');
   for (const [name, content] of Object.entries(files)) writeFileSync(path.join(folder, name), content);
   const commands = ['netsplit.explainRule', 'netsplit.simulate', 'netsplit.design'];
@@ -39,7 +39,7 @@ async function opened(t: TestContext, text: string | undefined, capabilities = p
 }
 
 const changesOf = (action: CodeAction | undefined) => JSON.parse(JSON.stringify(action?.edit?.documentChanges));
-const applied = (text: string, edits: never[]) => TextDocument.applyEdits(TextDocument.create('', '', 0, text), edits);
+const applyTextEdits = (text: string, edits: never[]) => TextDocument.applyEdits(TextDocument.create('', '', 0, text), edits);
 
 /** The key contains text that snippet syntax would read as a variable, a tab stop and an escape. */
 const counter = `defmodule Counter do
@@ -51,7 +51,7 @@ end
 `;
 
 test('edits come first and Disable last; no suggestion is preferred or part of fixing all', async (t) => {
-  const { editor, uri, actionsOn } = await opened(t, counter);
+  const { editor, uri, actionsOn } = await openDocument(t, counter);
   const actions = await actionsOn('Storage.put');
   assert.deepEqual(
     actions.map(({ title }) => title.split(' ')[0]).filter((word) => word !== 'Show' && word !== 'Design'),
@@ -64,18 +64,18 @@ test('edits come first and Disable last; no suggestion is preferred or part of f
 });
 
 test('a snippet edit has a tab stop, and expands to the text that other clients get', async (t) => {
-  const [plain, snippets] = await Promise.all([opened(t, counter), opened(t, counter, modern)]);
+  const [plain, snippets] = await Promise.all([openDocument(t, counter), openDocument(t, counter, snippetCapabilities)]);
   await plain.editor.apply((await plain.actionsOn('Storage.put'))[0]!);
   assert.deepEqual(await plain.editor.diagnostics(plain.uri), []);
 
   const [{ edits }] = changesOf((await snippets.actionsOn('Storage.put'))[0]);
   assert.match(edits[0].snippet.value, /Storage\.\$\{1:compare_and_set\}\(/);
   for (const edit of edits) if (edit.snippet) edit.newText = new SnippetParser().parse(edit.snippet.value).toString();
-  assert.equal(applied(counter, edits), plain.editor.textOf(plain.uri));
+  assert.equal(applyTextEdits(counter, edits), plain.editor.textOf(plain.uri));
 });
 
 test('if one edit has a tab stop, all edits of the document are snippets that start at column 0', async (t) => {
-  const { actionsOn } = await opened(t, shapesProject['lib/peers.ex'], modern);
+  const { actionsOn } = await openDocument(t, shapesProject['lib/peers.ex'], snippetCapabilities);
   const [{ edits }] = changesOf((await actionsOn('Process.alive?'))[0]);
   assert.deepEqual(
     edits.map(({ range, snippet }: SnippetTextEdit) => [range.start.character, snippet.value.includes('${1:')]),
@@ -88,7 +88,7 @@ test('if one edit has a tab stop, all edits of the document are snippets that st
 
 test('a caveat is shown in the hover, and as a message after the edit', async (t) => {
   const text = shapesProject['lib/events.ex'] ?? '';
-  const { editor, uri, actionsOn } = await opened(t, text);
+  const { editor, uri, actionsOn } = await openDocument(t, text);
   const caveat = 'Its default scope has to be running.';
   const hover = await editor.hover(uri, rangeOf(text, ':pg2').start);
   assert.ok((hover!.contents as MarkupContent).value.includes(`\n- Fix: Use :pg  \n  ${caveat}\n`));
@@ -114,7 +114,7 @@ test('each suggestion link in a hover has its own line and matches a code action
 });
 
 test('a caveat shared by several suggestions appears once in the hover, but with each of their edits', async (t) => {
-  const { editor, uri, actionsOn } = await opened(t, standby);
+  const { editor, uri, actionsOn } = await openDocument(t, standby);
   const [{ range } = assert.fail('no finding')] = await editor.diagnostics(uri);
   const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
   const actions = await actionsOn(textAt(editor.textOf(uri), range));
@@ -125,7 +125,7 @@ test('a caveat shared by several suggestions appears once in the hover, but with
 });
 
 test('a suggestion is formatted for the line length in .formatter.exs', async (t) => {
-  const { editor, uri, actionsOn } = await opened(t, counter, pulls, {
+  const { editor, uri, actionsOn } = await openDocument(t, counter, pullCapabilities, {
     '.formatter.exs': '[\n  # line_length: 200,\n  line_length: 60\n]\n',
   });
   await editor.apply((await actionsOn('Storage.put'))[0]!);
@@ -134,14 +134,17 @@ test('a suggestion is formatted for the line length in .formatter.exs', async (t
 
 const standby = readFileSync('test/fixtures/four-bugs/lib/depot/standby.ex', 'utf8');
 
-async function firstAction(...given: Parameters<typeof opened>): Promise<CodeAction> {
-  const { editor, uri } = await opened(...given);
+async function firstAction(...given: Parameters<typeof openDocument>): Promise<CodeAction> {
+  const { editor, uri } = await openDocument(...given);
   const [{ range } = assert.fail('no finding')] = await editor.diagnostics(uri);
   return (await editor.codeActions(uri, range))[0] ?? assert.fail('no action');
 }
 
 test('a long edit asks for confirmation where the client can preview it, and a short one does not', async (t) => {
-  const previewing = { ...pulls, workspace: { ...pulls.workspace, workspaceEdit: { documentChanges: true, changeAnnotationSupport: {} } } };
+  const previewing = {
+    ...pullCapabilities,
+    workspace: { ...pullCapabilities.workspace, workspaceEdit: { documentChanges: true, changeAnnotationSupport: {} } },
+  };
   const [long, plain] = [await firstAction(t, standby, previewing), await firstAction(t, standby)];
   const annotation = { label: long.title, needsConfirmation: true, description: long.command?.arguments?.[0] };
   assert.deepEqual([long.edit?.changeAnnotations, plain.edit?.changeAnnotations], [{ preview: annotation }, undefined]);
@@ -154,7 +157,7 @@ test('a long edit asks for confirmation where the client can preview it, and a s
 
 test('with PostgreSQL, the wizard comes before the template of an election', async (t) => {
   const mix = 'defmodule A.MixProject do\n  use Mix.Project\n  def project, do: [app: :a, deps: [{:postgrex, "~> 0.19"}]]\nend\n';
-  assert.equal((await firstAction(t, standby, pulls, { 'mix.exs': mix })).title, 'Design this…');
+  assert.equal((await firstAction(t, standby, pullCapabilities, { 'mix.exs': mix })).title, 'Design this…');
 });
 
 test('the first action of a finding without an edit opens the corrected example', async (t) => {
@@ -162,32 +165,34 @@ test('the first action of a finding without an edit opens the corrected example'
   assert.deepEqual([title, command?.arguments], ['Show how to fix this', ['node-disconnect-overlap', 'Evicting one node']]);
 });
 
-const declaration = async ({ actionsOn }: Awaited<ReturnType<typeof opened>>) =>
+const declareClusterAction = async ({ actionsOn }: Awaited<ReturnType<typeof openDocument>>) =>
   (await actionsOn('System.schedulers_online')).find(({ title }) => title.startsWith('Declare a cluster'));
 
 test("declaring a cluster creates .netsplit.json and raises the finding's severity", async (t) => {
-  const project = await opened(t, undefined, modern);
+  const project = await openDocument(t, undefined, snippetCapabilities);
   const { editor, folder, uri } = project;
   const severities = async () => (await editor.diagnostics(uri)).map(({ severity }) => severity);
   assert.deepEqual(await severities(), [DiagnosticSeverity.Information]);
-  const [created, { edits }] = changesOf(await declaration(project));
+  const [created, { edits }] = changesOf(await declareClusterAction(project));
   assert.deepEqual(created, { kind: 'create', uri: uriOf(folder, '.netsplit.json') });
-  writeFileSync(path.join(folder, '.netsplit.json'), applied('', edits));
+  writeFileSync(path.join(folder, '.netsplit.json'), applyTextEdits('', edits));
   await editor.changeFiles([{ uri: created.uri, type: FileChangeType.Created }]);
   assert.deepEqual(await severities(), [DiagnosticSeverity.Error]);
-  assert.equal(await declaration(project), undefined);
+  assert.equal(await declareClusterAction(project), undefined);
 });
 
 test('declaring a cluster keeps the comments and line ends of a configuration', async (t) => {
   const configuration = '{\r\n\t// Why.\r\n\t"profile": "default"\r\n}\r\n';
-  const [{ edits }] = changesOf(await declaration(await opened(t, undefined, modern, { '.netsplit.json': configuration })));
-  const result = applied(configuration, edits);
+  const [{ edits }] = changesOf(
+    await declareClusterAction(await openDocument(t, undefined, snippetCapabilities, { '.netsplit.json': configuration })),
+  );
+  const result = applyTextEdits(configuration, edits);
   assert.equal(result.replace('\t"cluster": true,\r\n', ''), configuration);
   assert.notEqual(result, configuration);
 });
 
 test('the last action turns the rule off for the project, before the configuration is saved', async (t) => {
-  const { editor, uri, actionsOn } = await opened(t, undefined, modern, { '.netsplit.json': '{}' });
+  const { editor, uri, actionsOn } = await openDocument(t, undefined, snippetCapabilities, { '.netsplit.json': '{}' });
   const action = (await actionsOn('System.schedulers_online')).at(-1)!;
   assert.equal(action.title, 'Disable pubsub-pool-size-varies for this project');
   await editor.apply(action);
@@ -195,7 +200,7 @@ test('the last action turns the rule off for the project, before the configurati
 });
 
 test('for a client that cannot create files, the Declare a cluster title names the setting to add', async (t) => {
-  const action = await declaration(await opened(t, undefined));
+  const action = await declareClusterAction(await openDocument(t, undefined));
   assert.match(action?.title ?? '', /set "cluster": true in \.netsplit\.json/);
   assert.deepEqual(changesOf(action), []);
 });
@@ -203,19 +208,19 @@ test('for a client that cannot create files, the Declare a cluster title names t
 test('findings with one cause form one diagnostic, and each related location has its own edit', async (t) => {
   const folder = temporaryFolder(t, 'no-cluster');
   for (const [name, content] of Object.entries(oneCause)) writeFileSync(path.join(folder, name), content);
-  const editor = await startEditor(t, inMemory, { capabilities: modern, folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { capabilities: snippetCapabilities, folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/zones.ex');
   await editor.open(uri, zones);
   const [diagnostic, ...more] = await editor.diagnostics(uri);
   assert.deepEqual([diagnostic?.relatedInformation?.slice(1).map(({ location }) => location.range.start.line), more], [[7, 8], []]);
   const [action] = await editor.codeActions(uri, rangeOf(zones, 'South'), { only: ['quickfix'] });
   assert.deepEqual(action?.diagnostics, [diagnostic]);
-  assert.match(applied(zones, changesOf(action)[0].edits), /Ledger,\n {6}\{South/);
+  assert.match(applyTextEdits(zones, changesOf(action)[0].edits), /Ledger,\n {6}\{South/);
 
   // Suppression must work although its comment shifts the positions by which the rule looks up the children.
   const actions = await editor.codeActions(uri, rangeOf(zones, 'South'), { only: ['quickfix'] });
   const [line, file] = actions.filter(({ title }) => title.startsWith('Disable'));
-  assert.match(applied(zones, changesOf(line)[0].edits), /disable-for-next-line child-uses-later-sibling\n {6}\{South/);
+  assert.match(applyTextEdits(zones, changesOf(line)[0].edits), /disable-for-next-line child-uses-later-sibling\n {6}\{South/);
   await editor.apply(file!);
   assert.deepEqual(await editor.diagnostics(uri), []);
 });

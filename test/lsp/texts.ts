@@ -17,7 +17,7 @@ export const wonByHalf = 'length(votes) >= div(length(members), 2)';
 export const writtenByHalf = 'length(acks) >= div(length(replicas), 2)';
 
 /** `election` with both findings fixed. */
-export const mended = election.replaceAll(', 2)', ', 2) + 1');
+export const fixedElection = election.replaceAll(', 2)', ', 2) + 1');
 
 export const elapsed = 'clock-wall-elapsed';
 

@@ -49,7 +49,7 @@ const bundle = path.resolve('dist/server.js');
 const execArgv = process.execArgv.filter((flag) => /^--(?:wasm-|no-turbo-|interrupt-|invocation-)/.test(flag));
 
 /** Kills the child when the test ends. `ended` resolves with its exit code. */
-function owned<Child extends ChildProcess>(
+function killAfterTest<Child extends ChildProcess>(
   t: Pick<TestContext, 'after'>,
   child: Child,
 ): { readonly child: Child; readonly ended: Promise<number | null> } {
@@ -62,7 +62,7 @@ function owned<Child extends ChildProcess>(
   return { child, ended };
 }
 
-function processServer({ child, ended }: ReturnType<typeof owned>, reader: MessageReader, writer: MessageWriter): Server {
+function processServer({ child, ended }: ReturnType<typeof killAfterTest>, reader: MessageReader, writer: MessageWriter): Server {
   // If the server is killed mid-message, the reader would re-arm this timer forever and keep the test process alive.
   if (reader instanceof ReadableStreamMessageReader) reader.partialMessageTimeout = 0;
   let stderr = '';
@@ -74,7 +74,7 @@ const stdioWith = (args: readonly string[]): Transport => ({
   name: 'stdio',
   hasDisk: true,
   async start(t) {
-    const server = owned(t, spawn(process.execPath, [...args, '--stdio'], { stdio: 'pipe' }));
+    const server = killAfterTest(t, spawn(process.execPath, [...args, '--stdio'], { stdio: 'pipe' }));
     return processServer(server, new StreamMessageReader(server.child.stdout), new StreamMessageWriter(server.child.stdin));
   },
 });
@@ -93,7 +93,7 @@ export const nodeIpc: Transport = {
   name: 'node-ipc',
   hasDisk: true,
   async start(t) {
-    const server = owned(t, fork(bundle, ['--node-ipc'], { silent: true }));
+    const server = killAfterTest(t, fork(bundle, ['--node-ipc'], { silent: true }));
     return processServer(server, new IPCMessageReader(server.child), new IPCMessageWriter(server.child));
   },
 };
@@ -107,7 +107,7 @@ export const socket: Transport = {
     listener.listen(0, '127.0.0.1');
     await once(listener, 'listening');
     const { port } = listener.address() as AddressInfo;
-    const server = owned(t, spawn(process.execPath, [...execArgv, bundle, `--socket=${port}`], { stdio: 'pipe' }));
+    const server = killAfterTest(t, spawn(process.execPath, [...execArgv, bundle, `--socket=${port}`], { stdio: 'pipe' }));
     const died = server.ended.then((code) => assert.fail(`The server ended with ${code} before it connected.`));
     const [connection] = (await Promise.race([once(listener, 'connection'), died])) as [Socket];
     t.after(() => connection.destroy());

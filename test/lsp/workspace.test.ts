@@ -19,10 +19,10 @@ import {
   WorkspaceDiagnosticRequest,
 } from 'vscode-languageserver/node';
 import { lintWorkspace, type WorkspaceSummary } from '../../core/workspace/protocol';
-import { clearing, inTransaction } from '../support/cross-file';
-import { type Editor, pulls, startEditor, temporaryFolder, uriOf } from './editor';
+import { cacheClearingSource, inTransaction } from '../support/cross-file';
+import { type Editor, pullCapabilities, startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
-import { election, mended } from './texts';
+import { election, fixedElection } from './texts';
 import { stdio, worker } from './transports';
 
 const pullWorkspace = (editor: Editor, previousResultIds: PreviousResultId[] = [], token: CancellationToken = CancellationToken.None) =>
@@ -32,7 +32,7 @@ const pullWorkspace = (editor: Editor, previousResultIds: PreviousResultId[] = [
 const summaryOf = (folder: string, { items }: WorkspaceDiagnosticReport) =>
   items.map((report) => [report.uri.replace(`${uriOf(folder)}/`, ''), report.kind === 'full' ? report.items.length : report.kind]).sort();
 
-const previousOf = ({ items }: WorkspaceDiagnosticReport): PreviousResultId[] =>
+const resultIdsOf = ({ items }: WorkspaceDiagnosticReport): PreviousResultId[] =>
   items.map(({ uri, resultId }) => ({ uri, value: resultId ?? assert.fail() }));
 
 test('workspace diagnostics are registered only when the setting enables them', async (t) => {
@@ -51,7 +51,7 @@ for (const transport of [inMemory, worker]) {
   test(`a workspace pull covers every file, using the editor's text for open ones (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
-    await editor.open(uriOf(folder, 'lib/shop/election.ex'), mended);
+    await editor.open(uriOf(folder, 'lib/shop/election.ex'), fixedElection);
     const report = await pullWorkspace(editor);
     assert.deepEqual(summaryOf(folder, report), [
       ['lib/shop/checkout.ex', 1],
@@ -62,7 +62,7 @@ for (const transport of [inMemory, worker]) {
     ]);
 
     // With nothing changed, the server holds the request until the next change.
-    const pending = pullWorkspace(editor, previousOf(report));
+    const pending = pullWorkspace(editor, resultIdsOf(report));
     await editor.change(uriOf(folder, 'lib/shop/election.ex'), election);
     await editor.save(uriOf(folder, 'lib/shop/election.ex'));
     assert.deepEqual(summaryOf(folder, await pending), [
@@ -77,21 +77,21 @@ for (const transport of [inMemory, worker]) {
 
 test('closed files are checked again on save and not while typing, those with findings first', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  writeFileSync(path.join(folder, 'lib/prices.ex'), clearing);
+  writeFileSync(path.join(folder, 'lib/prices.ex'), cacheClearingSource);
   writeFileSync(path.join(folder, 'lib/updates.ex'), inTransaction);
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all', profile: 'strict' } });
-  await editor.open(uriOf(folder, 'lib/prices.ex'), clearing);
+  await editor.open(uriOf(folder, 'lib/prices.ex'), cacheClearingSource);
   await editor.open(uriOf(folder, 'lib/shop/election.ex'), election);
   const before = await pullWorkspace(editor);
   assert.equal(Object.fromEntries(summaryOf(folder, before))['lib/updates.ex'], 1);
-  const pending = pullWorkspace(editor, previousOf(before));
+  const pending = pullWorkspace(editor, resultIdsOf(before));
   // A scan after either edit would answer the pull while `updates.ex` still has its finding.
   for (const name of ['one', 'two']) {
     const paused = editor.refresh();
-    await editor.change(uriOf(folder, 'lib/prices.ex'), clearing.replace(/end\s*$/, `  def ${name}, do: Node.list()\nend\n`));
+    await editor.change(uriOf(folder, 'lib/prices.ex'), cacheClearingSource.replace(/end\s*$/, `  def ${name}, do: Node.list()\nend\n`));
     await paused;
   }
-  await editor.change(uriOf(folder, 'lib/prices.ex'), clearing.replace('del', 'get'));
+  await editor.change(uriOf(folder, 'lib/prices.ex'), cacheClearingSource.replace('del', 'get'));
   await editor.save(uriOf(folder, 'lib/prices.ex'));
   const after = await pending;
   assert.equal(Object.fromEntries(summaryOf(folder, after))['lib/updates.ex'], 0);
@@ -132,9 +132,9 @@ test('a deleted file gets an empty report', async (t) => {
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   const report = await pullWorkspace(editor);
   const gone = { uri: uriOf(folder, 'lib/gone.ex'), value: 'of another time' };
-  writeFileSync(path.join(folder, 'lib/shop/election.ex'), mended);
+  writeFileSync(path.join(folder, 'lib/shop/election.ex'), fixedElection);
   await editor.changeFiles([{ uri: uriOf(folder, 'lib/shop/election.ex'), type: FileChangeType.Changed }]);
-  const next = await pullWorkspace(editor, [...previousOf(report), gone]);
+  const next = await pullWorkspace(editor, [...resultIdsOf(report), gone]);
   assert.deepEqual(
     summaryOf(folder, next).filter(([, state]) => state === 0),
     [
@@ -149,10 +149,10 @@ test('a pending workspace pull can be cancelled, and does not block shutdown', a
   const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   const report = await pullWorkspace(editor);
   const cancellation = new CancellationTokenSource();
-  const cancelled = pullWorkspace(editor, previousOf(report), cancellation.token);
+  const cancelled = pullWorkspace(editor, resultIdsOf(report), cancellation.token);
   cancellation.cancel();
   await assert.rejects(cancelled, (error: ResponseError<unknown>) => error.code === LSPErrorCodes.RequestCancelled);
-  const waiting = pullWorkspace(editor, previousOf(report));
+  const waiting = pullWorkspace(editor, resultIdsOf(report));
   const ended = editor.shutdown();
   assert.deepEqual(await waiting, { items: [] });
   assert.equal(await ended, 0);
@@ -161,7 +161,7 @@ test('a pending workspace pull can be cancelled, and does not block shutdown', a
 test('a client that kept only part of a cancelled pull gets the rest without a change', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
-  const kept = previousOf(await pullWorkspace(editor)).filter(({ uri }) => !uri.endsWith('/election.ex'));
+  const kept = resultIdsOf(await pullWorkspace(editor)).filter(({ uri }) => !uri.endsWith('/election.ex'));
   assert.deepEqual(summaryOf(folder, await pullWorkspace(editor, kept)), [['lib/shop/election.ex', 2]]);
 
   // Repeating the same pull waits for a change, so a client that never stores this result id does not cause a busy loop.
@@ -171,8 +171,8 @@ test('a client that kept only part of a cancelled pull gets the rest without a c
 });
 
 /** Starts an editor that supports progress, and records the progress notifications in `told`. */
-async function watchful(t: TestContext, folder: string, settings: unknown) {
-  const capabilities = { ...pulls, window: { workDoneProgress: true } };
+async function startEditorWithProgress(t: TestContext, folder: string, settings: unknown) {
+  const capabilities = { ...pullCapabilities, window: { workDoneProgress: true } };
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings, capabilities });
   const told: { readonly kind: string; readonly title?: string }[] = [];
   const begun = new Promise<ProgressToken>((resolve) => {
@@ -196,7 +196,7 @@ async function pullWhenOffered(editor: Editor): Promise<WorkspaceDiagnosticRepor
 test('lintWorkspace lints every file with progress, even if workspace diagnostics are off', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   for (let i = 0; i < 300; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), election.replace('Election', `Election${i}`));
-  const { editor, told, begun, lint } = await watchful(t, folder, { workspaceDiagnostics: 'off' });
+  const { editor, told, begun, lint } = await startEditorWithProgress(t, folder, { workspaceDiagnostics: 'off' });
   const [summary, report] = await Promise.all([lint(), pullWhenOffered(editor), begun]);
   assert.deepEqual(summary, { files: 305, findings: 604, ended: 'complete' });
   assert.equal(report.items.length, 305);
@@ -206,22 +206,22 @@ test('lintWorkspace lints every file with progress, even if workspace diagnostic
 test('lintWorkspace can be cancelled, and the next change resumes linting', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   for (let i = 0; i < 600; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), election.replace('Election', `Election${i}`));
-  const { editor, begun, lint } = await watchful(t, folder, { workspaceDiagnostics: 'off' });
+  const { editor, begun, lint } = await startEditorWithProgress(t, folder, { workspaceDiagnostics: 'off' });
   const ending = begun.then((token) => editor.connection.sendNotification(WorkDoneProgressCancelNotification.type, { token }));
   const [summary, report] = await Promise.all([lint(), pullWhenOffered(editor), ending]);
   assert.equal(summary.ended, 'cancelled');
   assert.ok(summary.files < 605);
   assert.equal(report.items.length, summary.files);
 
-  const pending = pullWorkspace(editor, previousOf(report));
-  writeFileSync(path.join(folder, 'lib/shop/election.ex'), mended);
+  const pending = pullWorkspace(editor, resultIdsOf(report));
+  writeFileSync(path.join(folder, 'lib/shop/election.ex'), fixedElection);
   await editor.changeFiles([{ uri: uriOf(folder, 'lib/shop/election.ex'), type: FileChangeType.Changed }]);
   assert.equal((await pending).items.length, 605);
 });
 
 test('lintWorkspace stops at maxFiles', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const { editor, lint } = await watchful(t, folder, { workspaceDiagnostics: 'off', maxFiles: 3 });
+  const { editor, lint } = await startEditorWithProgress(t, folder, { workspaceDiagnostics: 'off', maxFiles: 3 });
   const [summary] = await Promise.all([lint(), pullWhenOffered(editor)]);
   assert.deepEqual([summary.files, summary.ended], [3, 'maxFiles']);
 });

@@ -9,7 +9,7 @@ import type { DrillRequest } from '../../client/webview/drill/messages';
 import { documentOf, type PageKind } from '../../client/webview/html';
 import type { RunRequest, ToExtension, ToPage } from '../../client/webview/messages';
 import type { RaceRequest } from '../../client/webview/race/messages';
-import { keepPicture, startBrowser } from '../e2e/host/browser';
+import { saveScreenshot, startBrowser } from '../e2e/host/browser';
 import themes from './themes.json';
 
 /** The themes whose CSS variables were captured from VS Code. */
@@ -35,7 +35,7 @@ export interface DesignPage {
   picture(name: string): Promise<void>;
 }
 
-export interface Opening {
+export interface PageOptions {
   readonly kind?: PageKind;
   /** `none` is a browser outside VS Code. */
   readonly theme?: ThemeName | 'none';
@@ -48,7 +48,7 @@ export interface Opening {
 const address = 'https://page.test/';
 
 /** Runs in the page and defines `acquireVsCodeApi`. State is kept in sessionStorage, so it survives reloads as in VS Code. */
-function acquire(state: unknown): void {
+function mockVsCodeApi(state: unknown): void {
   const key = 'state';
   if (state !== null && sessionStorage.getItem(key) === null) sessionStorage.setItem(key, JSON.stringify(state));
   Object.assign(window, {
@@ -60,7 +60,7 @@ function acquire(state: unknown): void {
   });
 }
 
-function dress({
+function applyTheme({
   body,
   kind,
   variables,
@@ -79,7 +79,7 @@ function dress({
 
 /** Saves a screenshot in `out/screenshots`. */
 export async function picture(page: Page, name: string): Promise<void> {
-  await keepPicture(page, name.toLowerCase().replaceAll(' ', '-'));
+  await saveScreenshot(page, name.toLowerCase().replaceAll(' ', '-'));
 }
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -117,7 +117,7 @@ export async function closeBrowser(): Promise<void> {
 }
 
 /** Creates a page with its own session storage that serves `html` and the webview script, and aborts all other requests. */
-async function newPage(html: string, { theme = 'Dark Modern', width = 1280, height = 900 }: Opening): Promise<Page> {
+async function newPage(html: string, { theme = 'Dark Modern', width = 1280, height = 900 }: PageOptions): Promise<Page> {
   context ??= startContext();
   const page = await (await context).newPage();
   await page.setViewportSize({ width, height });
@@ -127,18 +127,18 @@ async function newPage(html: string, { theme = 'Dark Modern', width = 1280, heig
     if (pathname === '/webview.js') return route.fulfill({ contentType: 'text/javascript', body: readFileSync('dist/client.js') });
     return route.abort();
   });
-  if (theme !== 'none') await page.addInitScript(dress, themes[theme]);
+  if (theme !== 'none') await page.addInitScript(applyTheme, themes[theme]);
   return page;
 }
 
 /** Opens a page without scripts. */
-export async function openStatic(html: string, opening: Opening = {}): Promise<Page> {
+export async function openStatic(html: string, opening: PageOptions = {}): Promise<Page> {
   const page = await newPage(html, opening);
   await page.goto(address);
   return page;
 }
 
-export async function openPage(opening: Opening = {}): Promise<DesignPage> {
+export async function openPage(opening: PageOptions = {}): Promise<DesignPage> {
   const page = await newPage(documentOf({ kind: opening.kind ?? 'design', script: '/webview.js', nonce: 'test' }), opening);
   const said: Request[] = [];
   const complaints: string[] = [];
@@ -149,7 +149,7 @@ export async function openPage(opening: Opening = {}): Promise<DesignPage> {
     said.push(message);
     for (const wake of waiting) wake();
   });
-  await page.addInitScript(acquire, opening.state ?? null);
+  await page.addInitScript(mockVsCodeApi, opening.state ?? null);
   await page.goto(address);
 
   const asked: DesignPage['asked'] = async (type) => {

@@ -29,7 +29,7 @@ async function overflow({ page }: DesignPage): Promise<{ readonly down: number; 
 const fiveNodes = { ...seats, runs: ['none'], held: 'moment', nodes: 5 };
 
 /** The size of the editor area in a 1280 × 800 window with the side bar open. */
-const editor = { width: 915, height: 690 };
+const editorSize = { width: 915, height: 690 };
 
 const tabsOf = ({ page }: DesignPage) => page.getByRole('tablist', { name: 'Evaluation' }).getByRole('tab');
 const openTab = (page: DesignPage, name: string) => tabsOf(page).getByText(name, { exact: true }).click();
@@ -57,7 +57,7 @@ function reportFor(answers: Situation, project: ProjectView = { dependencies: []
 }
 
 /** Normalizes text as the page renders it: no backticks, collapsed whitespace. */
-const shown = (text: string) => text.replaceAll('`', '').replace(/\s+/g, ' ').trim();
+const renderedText = (text: string) => text.replaceAll('`', '').replace(/\s+/g, ' ').trim();
 
 function boxes({ page }: DesignPage, selector: string) {
   return page.locator(selector).evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as DOMRect));
@@ -65,7 +65,7 @@ function boxes({ page }: DesignPage, selector: string) {
 
 for (const theme of themeNames) {
   test(`in ${theme} axe finds nothing on any tab, with the recommended option or one that is ruled out`, async () => {
-    const page = await openPage({ theme, ...editor });
+    const page = await openPage({ theme, ...editorSize });
     for (const [name, answers] of Object.entries({
       cart,
       losers: { kind: 'presence', count: 500_000 },
@@ -91,7 +91,7 @@ for (const theme of themeNames) {
 }
 
 test('with forced colours, the picked option and the side that accepts writes remain distinguishable', async () => {
-  const page = await openPage({ theme: 'Light Modern', ...editor, state: { answers: fiveNodes } });
+  const page = await openPage({ theme: 'Light Modern', ...editorSize, state: { answers: fiveNodes } });
   await page.page.emulateMedia({ forcedColors: 'active' });
   const styleOf = (selector: string, property: string) =>
     page.page
@@ -109,25 +109,25 @@ test('with forced colours, the picked option and the side that accepts writes re
 });
 
 test('for every kind the first screen has at most 500 words, and shows decision, label, buttons and pictures without scrolling', async () => {
-  const page = await openPage(editor);
+  const page = await openPage(editorSize);
   for (const { id: kind } of kindChoices) {
     for (const answers of [{ kind }, { kind, runs: ['none'], nodes: 5 }]) {
       await show(page, answers);
       const name = JSON.stringify(answers);
       const { selected, code } = reportFor(answers);
       const { guarantee } = selected;
-      const text = shown(await page.page.getByRole('main').innerText());
+      const text = renderedText(await page.page.getByRole('main').innerText());
       const { scope, partitionCost, latency } = guarantee;
       for (const part of [selected.sentence, capLabel(guarantee), scope, partitionCost, latency, code.tested?.text ?? '', ...code.notes])
-        assert.ok(text.includes(shown(part)), `${name}: ${part}`);
-      const listing = shown((await page.page.locator('pre').allInnerTexts()).join(' '));
+        assert.ok(text.includes(renderedText(part)), `${name}: ${part}`);
+      const listing = renderedText((await page.page.locator('pre').allInnerTexts()).join(' '));
       const words = text
         .replace(listing, '')
         .split(' ')
         .filter((word) => /\p{L}/u.test(word)).length;
       assert.ok(words <= 500, `${name}: ${words} words`);
       for (const { bottom } of await boxes(page, 'h1, .cap, .actions, .trade-off, .cut'))
-        assert.ok(bottom <= editor.height, `${name}: ${bottom}`);
+        assert.ok(bottom <= editorSize.height, `${name}: ${bottom}`);
       assert.equal((await overflow(page)).right, 0, name);
     }
   }
@@ -210,7 +210,7 @@ test('another option can be picked by keyboard or in the comparison, is used by 
     await keyboard.press('ArrowDown');
     const option = await page.page.locator('input:focus:checked').inputValue();
     visited.add(option);
-    assert.equal(await headline(page).innerText(), shown(reportFor({ ...fiveNodes, option }).selected.sentence));
+    assert.equal(await headline(page).innerText(), renderedText(reportFor({ ...fiveNodes, option }).selected.sentence));
     assert.match(await standing.innerText(), option === 'ra' ? /^Recommended$/ : /^Not .*Back to Raft with :ra$/);
   }
   assert.equal(visited.size, options.length);
@@ -261,13 +261,13 @@ test('the tabs contain the whole evaluation and every generated file, and work w
     for (const _ of await tabsOf(page).all()) {
       await page.page.keyboard.press('ArrowRight');
       assert.equal(await page.page.locator(':focus').getAttribute('aria-selected'), 'true');
-      text += ` ${shown((await page.page.locator('#parts-panel').textContent()) ?? '')}`;
+      text += ` ${renderedText((await page.page.locator('#parts-panel').textContent()) ?? '')}`;
       assert.equal((await overflow(page)).right, 0);
     }
     const { option: _, options, algorithms, ...rest } = evaluation;
     const compared = options.map(({ name, why, pros, cons }) => [name, why, pros, cons]);
     for (const part of textsOf([rest, compared, algorithms.map(({ option: _option, ...verdict }) => verdict)]))
-      assert.ok(text.includes(shown(part)), part);
+      assert.ok(text.includes(renderedText(part)), part);
   }
 });
 
@@ -334,7 +334,7 @@ test('choosing a use case gives a recommendation, and questions can be answered 
 });
 
 test('the empty page lists every use case, and picking one moves the focus to the decision', async () => {
-  const page = await openPage(editor);
+  const page = await openPage(editorSize);
   await page.page.getByText('Reading the project…').waitFor();
   await show(page, {});
   assert.deepEqual(
@@ -342,7 +342,7 @@ test('the empty page lists every use case, and picking one moves the focus to th
     kindChoices.map(({ text }) => text),
   );
   await page.page.getByRole('button', { name: 'Shopping cart' }).press('Enter');
-  assert.equal(await page.page.locator('h1:focus').innerText(), shown(reportFor({ kind: 'cart' }).selected.sentence));
+  assert.equal(await page.page.locator('h1:focus').innerText(), renderedText(reportFor({ kind: 'cart' }).selected.sentence));
 });
 
 test('a number field accepts thousands separators and shows an error for invalid input', async () => {
@@ -400,10 +400,10 @@ test('a narrow page keeps the decision and its buttons in view, and the next cha
   for (const theme of themeNames.slice(0, 2)) {
     const notice = '“Seat reservations” was saved as “Raft with :ra”. Today’s advice differs: Netsplit recommends “Postgres”.';
     const answers = { ...seats, runs: ['postgres'], network: 'private', option: 'ra' };
-    const page = await openPage({ theme, ...editor, width: 500, state: { answers, notice } });
+    const page = await openPage({ theme, ...editorSize, width: 500, state: { answers, notice } });
     await page.page.getByText(notice).waitFor();
     await page.picture(`design reopened ${theme}`);
-    for (const { top, bottom } of await boxes(page, 'h1, .actions')) assert.ok(top >= 0 && bottom <= editor.height);
+    for (const { top, bottom } of await boxes(page, 'h1, .actions')) assert.ok(top >= 0 && bottom <= editorSize.height);
     const [pane, question] = await boxes(page, 'aside, .question legend');
     assert.ok(question!.bottom < pane!.bottom);
     await page.page.getByRole('button', { name: 'Back to Postgres' }).click();
@@ -461,7 +461,7 @@ test('a saved state in answers format 1 shows its current class and old answers,
 
 for (const theme of ['Light Modern', 'Dark Modern'] as const) {
   test(`in ${theme} the page suggests alternatives when nothing fits, and the general questions when no use case matches`, async () => {
-    const page = await openPage({ theme, ...editor });
+    const page = await openPage({ theme, ...editorSize });
     const button = (name: string) => page.page.getByRole('main').getByRole('button', { name });
     await show(page, { kind: 'lock', runs: ['embedded'], disks: false });
     assert.equal(await headline(page).innerText(), 'Nothing fits well here.');
@@ -482,7 +482,7 @@ for (const theme of ['Light Modern', 'Dark Modern'] as const) {
 }
 
 test('the CAP question is visible from the start, and changing its answer replaces a picked option', async () => {
-  const design = await openPage({ theme: 'Light Modern', ...editor, state: { answers: { kind: 'state', option: 'khepri' } } });
+  const design = await openPage({ theme: 'Light Modern', ...editorSize, state: { answers: { kind: 'state', option: 'khepri' } } });
   await design.page.getByRole('button', { name: /Assumed: Refuse, for consistency/ }).click();
   await design.page.getByRole('button', { name: /Go on, for availability/ }).click();
   assert.match(await headline(design).innerText(), /DeltaCrdt/);

@@ -1,17 +1,17 @@
 /** Tests the built diagnosis and investigation page in a browser. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
-import { isDiagnosisRequest, type ShownInvestigation, shownFormat } from '../../client/webview/diagnosis/messages';
+import { isDiagnosisRequest, pageStateVersion, type ShownInvestigation } from '../../client/webview/diagnosis/messages';
 import type { Diagnosis, NodeView } from '../../doctor/diagnosis';
-import { type Background, type Investigation, investigateDiagnosis, investigateSymptom } from '../../doctor/investigation';
+import { type Investigation, type InvestigationContext, investigateDiagnosis, investigateSymptom } from '../../doctor/investigation';
 import { symptoms } from '../../doctor/symptoms';
 import { cause, cluster, markup, withMarkup } from '../support/diagnoses';
-import { closeBrowser, type DesignPage, type Opening, openPage, themeNames, violations } from './browser';
+import { closeBrowser, type DesignPage, openPage, type PageOptions, themeNames, violations } from './browser';
 
 after(closeBrowser);
 
 const place = { path: 'rel/env.sh.eex', line: 2, range: { start: 0, end: 1 } };
-const shop: Background = {
+const shop: InvestigationContext = {
   project: 'shop',
   names: { my_app: 'shop' },
   deployments: [
@@ -26,22 +26,22 @@ const shop: Background = {
 };
 
 /** Of four nodes, the second does not see the first, the third sees nobody, and the fourth did not answer. */
-const broken = cluster(4, (from, to) => (from === 3 ? undefined : from === 0 ? to !== 2 : false));
+const brokenCluster = cluster(4, (from, to) => (from === 3 ? undefined : from === 0 ? to !== 2 : false));
 const diagnosis: Diagnosis = {
   source: 'log',
   causes: [cause, { ...cause, id: 'other', title: 'A firewall drops the distribution port', evidence: [] }],
   unknown: ['Whether the nodes run the same build.'],
-  nodes: broken,
+  nodes: brokenCluster,
 };
 
-const shown = (investigation: Investigation): ShownInvestigation => ({
-  format: shownFormat,
+const pageState = (investigation: Investigation): ShownInvestigation => ({
+  format: pageStateVersion,
   investigation,
   root: 'file:///shop',
   logs: { '': 'file:///app.log' },
 });
-const ofLog = (one: Diagnosis) => shown(investigateDiagnosis(one, 'app.log', shop));
-const open = (state: ShownInvestigation, opening: Opening = {}) => openPage({ kind: 'diagnosis', state, ...opening });
+const stateForLog = (one: Diagnosis) => pageState(investigateDiagnosis(one, 'app.log', shop));
+const open = (state: ShownInvestigation, opening: PageOptions = {}) => openPage({ kind: 'diagnosis', state, ...opening });
 
 async function show({ page }: DesignPage, next: ShownInvestigation): Promise<void> {
   await page.evaluate(
@@ -60,7 +60,7 @@ const overflow = ({ page }: DesignPage) => page.evaluate(() => document.document
 test('the most likely cause is the headline, and the keyboard reaches its links, its command and the next cause', async () => {
   const opened = await openPage({ kind: 'diagnosis' });
   const { page } = opened;
-  await show(opened, ofLog(diagnosis));
+  await show(opened, stateForLog(diagnosis));
   assert.equal(await page.locator('h1:focus').innerText(), 'Most likely: The nodes have different cookies');
   assert.deepEqual(await page.locator('.cause[open] h4').allTextContents(), ['Fix', 'Why', 'Evidence', 'Confirm']);
   const press = async (...keys: readonly string[]) => {
@@ -92,7 +92,7 @@ test('the most likely cause is the headline, and the keyboard reaches its links,
 });
 
 test('a diagnosis without a cause does not claim that the cluster is healthy, and offers the probe', async () => {
-  const opened = await open(ofLog({ source: 'log', causes: [], unknown: [] }));
+  const opened = await open(stateForLog({ source: 'log', causes: [], unknown: [] }));
   assert.match(await opened.page.locator('header').innerText(), /No known cause found[\s\S]*does not show that the cluster is healthy/);
   await opened.page.getByRole('button', { name: 'Copy the probe' }).click();
   await opened.asked('copy-probe');
@@ -101,14 +101,16 @@ test('a diagnosis without a cause does not claim that the cluster is healthy, an
 
 test('a diagnosis that checked nothing is labelled as such, and points to the probe', async () => {
   const checked = { isNothing: true, text: 'The files set none of the settings.' };
-  const opened = await open(ofLog({ source: 'project', checked, causes: [], unknown: ['Run the script of `netsplit doctor --probe`.'] }));
+  const opened = await open(
+    stateForLog({ source: 'project', checked, causes: [], unknown: ['Run the script of `netsplit doctor --probe`.'] }),
+  );
   assert.match(String(await opened.page.locator('header').textContent()), /Nothing was checked\s*The files set none of the settings\. You/);
   await opened.page.getByText('Run the script of “Copy the probe”.').waitFor();
 });
 
 test("a symptom's investigation uses the project's module names or marked placeholders", async () => {
   const leaders = symptoms.find(({ id }) => id === 'duplicate-leaders') ?? assert.fail();
-  const opened = await open(shown(investigateSymptom(leaders, { ...shop, names: { 'MyApp.Singleton': 'Shop.Clock' } })));
+  const opened = await open(pageState(investigateSymptom(leaders, { ...shop, names: { 'MyApp.Singleton': 'Shop.Clock' } })));
   assert.equal(await opened.page.locator('.cause .command var').first().innerText(), 'YOUR_LEADER');
   await opened.picture('diagnosis symptom');
   await unfold(opened);
@@ -119,7 +121,7 @@ test("a symptom's investigation uses the project's module names or marked placeh
 });
 
 test('the node diagram distinguishes link states by shape, without overlapping labels, from 1 to 60 nodes', async () => {
-  const opened = await open(ofLog(diagnosis), { width: 1000, height: 800 });
+  const opened = await open(stateForLog(diagnosis), { width: 1000, height: 800 });
   const { page } = opened;
   const count = (selector: string) => page.locator(`.connections > svg ${selector}`).count();
   assert.deepEqual(await Promise.all(['.one-way .head', '.missing .cross', '.unconfirmed', '.member.silent'].map(count)), [1, 4, 1, 1]);
@@ -145,7 +147,7 @@ test('the node diagram distinguishes link states by shape, without overlapping l
     ],
   };
   for (const [name, [nodes, circles, summary]] of Object.entries(clusters)) {
-    await show(opened, ofLog({ ...diagnosis, source: 'probe', nodes }));
+    await show(opened, stateForLog({ ...diagnosis, source: 'probe', nodes }));
     await opened.picture(`diagnosis nodes ${name}`);
     assert.equal(await count('.member'), circles, name);
     assert.match((await page.getByRole('img').getAttribute('aria-label')) ?? '', summary);
@@ -163,7 +165,7 @@ test('the node diagram distinguishes link states by shape, without overlapping l
 });
 
 test('markup in log text is escaped', async () => {
-  const opened = await open(shown(investigateDiagnosis(withMarkup, markup[0], shop)), { width: 320 });
+  const opened = await open(pageState(investigateDiagnosis(withMarkup, markup[0], shop)), { width: 320 });
   const { page } = opened;
   await unfold(opened);
   assert.deepEqual(await page.locator('samp').allTextContents(), markup);
@@ -176,7 +178,7 @@ test('markup in log text is escaped', async () => {
 
 for (const theme of themeNames) {
   test(`axe finds nothing, and a narrow column does not scroll sideways: ${theme}`, async () => {
-    const opened = await open(ofLog(diagnosis), { theme, width: 1100, height: 800 });
+    const opened = await open(stateForLog(diagnosis), { theme, width: 1100, height: 800 });
     await opened.picture(`diagnosis ${theme}`);
     await opened.page.setViewportSize({ width: 320, height: 1400 });
     await opened.picture(`diagnosis narrow ${theme}`);

@@ -2,22 +2,32 @@
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import type { Page } from 'playwright-core';
-import { isDrillRequest, type ShownDrill, shownFormat } from '../../client/webview/drill/messages';
+import { isDrillRequest, pageStateVersion, type ShownDrill } from '../../client/webview/drill/messages';
 import { htmlOf } from '../../lab/drill/picture/document';
 import { pictureOf } from '../../lab/drill/picture/picture';
-import { holding, look, lostGames, node, type Story, scenario, staysSplit, storyOf, twoLeaders } from '../support/drill-stories';
-import { closeBrowser, type Opening, openPage, openStatic, picture, themeNames, violations } from './browser';
-import { outdated } from './samples';
+import {
+  look,
+  lookWithNames,
+  lostGames,
+  mnesiaStaysSplit,
+  node,
+  type Story,
+  scenario,
+  storyOf,
+  twoLeaders,
+} from '../support/drill-stories';
+import { closeBrowser, openPage, openStatic, type PageOptions, picture, themeNames, violations } from './browser';
+import { outdatedNotice } from './samples';
 
 after(closeBrowser);
 
 const draw = ({ history, result }: Story, source = 'if leader == node(), do: lead(state)') => pictureOf(history, result, () => source);
-const shown = (story: Story): ShownDrill => ({ format: shownFormat, root: 'file:///shop', item: 'drill', picture: draw(story) });
-const open = (state: unknown, opening: Opening = {}) => openPage({ kind: 'drill', state, ...opening });
+const pageState = (story: Story): ShownDrill => ({ format: pageStateVersion, root: 'file:///shop', item: 'drill', picture: draw(story) });
+const open = (state: unknown, opening: PageOptions = {}) => openPage({ kind: 'drill', state, ...opening });
 const overflowOf = (page: Page) => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
 
 test('the markers match the steps, and the keyboard reaches every link and button', async () => {
-  const { page, said, complaints } = await open(shown(twoLeaders()));
+  const { page, said, complaints } = await open(pageState(twoLeaders()));
   assert.deepEqual(await page.locator('.on-marker:visible').allTextContents(), ['1', '2', '3']);
   assert.deepEqual(await page.locator('.number:visible').allTextContents(), ['1', '2', '3']);
   for (let control = 0; control < 11; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
@@ -38,8 +48,8 @@ test('the markers match the steps, and the keyboard reaches every link and butto
 
 test('the drill page notes that the last run had no result, and survives a reload', async () => {
   const { page, tell, reload } = await open(undefined);
-  await tell({ type: 'drill', shown: { ...shown(twoLeaders()), outdated } });
-  await page.getByRole('status').getByText(outdated).waitFor();
+  await tell({ type: 'drill', shown: { ...pageState(twoLeaders()), outdated: outdatedNotice } });
+  await page.getByRole('status').getByText(outdatedNotice).waitFor();
   await reload();
   await page.getByRole('heading', { name: /Split brain/ }).waitFor();
 });
@@ -48,7 +58,10 @@ test('the headline, the fix button and the timeline are on the first screen, in 
   const drawn = draw(twoLeaders());
   const cause = { rule: 'election-without-quorum', message: 'No quorum.', place: { path: 'lib/a.ex', line: 4 }, hasEdit: true };
   const failures = [{ ...drawn.failures[0], headline: 'Two leaders: a and b', possibleCauses: [cause] }];
-  const { page, said, asked, tell } = await open({ ...shown(twoLeaders()), picture: { ...drawn, failures } }, { width: 760, height: 850 });
+  const { page, said, asked, tell } = await open(
+    { ...pageState(twoLeaders()), picture: { ...drawn, failures } },
+    { width: 760, height: 850 },
+  );
   const fix = page.getByRole('button', { name: 'Apply the fix' });
   const parts = [page.getByRole('heading', { level: 1, name: 'Two leaders' }), fix, page.locator('figure').first()];
   const tops = [...(await Promise.all(parts.map(async (part) => (await part.boundingBox())!.y))), 820];
@@ -63,7 +76,7 @@ test('the headline, the fix button and the timeline are on the first screen, in 
   const choices = page.getByRole('button', { name: 'Apply this fix' });
   assert.equal(await choices.count(), 0);
   const withTwo = [{ ...drawn.failures[0]!, possibleCauses: [cause, { ...cause, rule: 'leader-never-steps-down' }] }];
-  await tell({ type: 'drill', shown: { ...shown(twoLeaders()), picture: { ...drawn, failures: withTwo } } });
+  await tell({ type: 'drill', shown: { ...pageState(twoLeaders()), picture: { ...drawn, failures: withTwo } } });
   await choices.nth(1).waitFor();
 });
 
@@ -73,7 +86,7 @@ test('a run can be cancelled before and after its first result, and a reload kee
   await tell({ type: 'run-status', run: { title: 'Drills in shop', text: 'Compiling <shop>', state: 'running' } });
   await page.getByRole('status').getByText('Compiling <shop>').waitFor();
   await Promise.all([asked('cancel-run'), cancel.click()]);
-  await tell({ type: 'drill', shown: shown(storyOf([scenario(0, 'cut'), node(0, 'a', 'up'), look(5000, {})])) });
+  await tell({ type: 'drill', shown: pageState(storyOf([scenario(0, 'cut'), node(0, 'a', 'up'), look(5000, {})])) });
   await page.locator('figure').waitFor();
   await cancel.waitFor();
   await picture(page, 'drill-running-again');
@@ -83,7 +96,7 @@ test('a run can be cancelled before and after its first result, and a reload kee
 });
 
 test('a failure offers the assistant only in an editor with a chat', async () => {
-  const { page, tell, asked } = await open(shown(twoLeaders()));
+  const { page, tell, asked } = await open(pageState(twoLeaders()));
   const button = page.getByRole('button', { name: 'Investigate with the assistant' });
   await tell({ type: 'run-status', hasChat: true });
   await Promise.all([asked('ask-assistant'), button.click()]);
@@ -92,7 +105,11 @@ test('a failure offers the assistant only in an editor with a chat', async () =>
 });
 
 test('a drill that checked nothing offers to explore, unless it already explored', async () => {
-  const survived = (more = {}) => ({ ...shown(twoLeaders()), item: '', picture: { ...draw(twoLeaders()), status: 'survived', ...more } });
+  const survived = (more = {}) => ({
+    ...pageState(twoLeaders()),
+    item: '',
+    picture: { ...draw(twoLeaders()), status: 'survived', ...more },
+  });
   const { page, tell, asked } = await open(survived());
   const button = page.getByRole('button', { name: 'Explore the application' });
   await button.click();
@@ -108,7 +125,7 @@ test('text from the application is escaped, and long text fits a narrow page', a
     [
       scenario(0, text as never),
       node(0, text, 'up'),
-      look(500, { [text]: { ...holding(text, text, [text]), broken: [text], observed: { error: text } } }),
+      look(500, { [text]: { ...lookWithNames(text, text, [text]), broken: [text], observed: { error: text } } }),
       { at: 900, type: 'report', node: text, report: { kind: 'crash', module: text, reason: text } },
       { at: 2000, type: 'node', node: text, state: 'exited', reason: text },
     ],
@@ -116,7 +133,7 @@ test('text from the application is escaped, and long text fits a narrow page', a
     text,
   );
   const marked = draw({ history: { ...history, stopped: { why: 'error', message: text } }, result: { ...result, coverage: [text] } }, text);
-  const { page, complaints } = await open({ ...shown(twoLeaders()), picture: marked }, { width: 320 });
+  const { page, complaints } = await open({ ...pageState(twoLeaders()), picture: marked }, { width: 320 });
   for (const each of [page, await openStatic(htmlOf([marked, marked]), { width: 320 })]) {
     assert.equal(await each.locator('.headline h2').first().textContent(), text);
     assert.equal(await each.locator('img').count(), 0);
@@ -126,7 +143,7 @@ test('text from the application is escaped, and long text fits a narrow page', a
 });
 
 test('at any width a span has at most one label, which stays inside it', async () => {
-  const page = await openStatic(htmlOf([twoLeaders(), lostGames(), staysSplit()].map((story) => draw(story))));
+  const page = await openStatic(htmlOf([twoLeaders(), lostGames(), mnesiaStaysSplit()].map((story) => draw(story))));
   for (const width of [320, 560, 700, 900, 1300]) {
     await page.setViewportSize({ width, height: 800 });
     const fits = await page.locator('.failure > figure .plot g:has(> rect):has(> text)').evaluateAll((spans) =>
@@ -145,7 +162,7 @@ test('at any width a span has at most one label, which stays inside it', async (
 });
 
 test('the HTML file has no scripts or external resources, follows the colour scheme, and is accessible', async () => {
-  const page = await openStatic(htmlOf([twoLeaders(), staysSplit()].map((story) => draw(story))), { theme: 'none' });
+  const page = await openStatic(htmlOf([twoLeaders(), mnesiaStaysSplit()].map((story) => draw(story))), { theme: 'none' });
   assert.equal(await page.locator('script, link, [src], [href]:not([href^="#"])').count(), 0);
   const backgrounds = new Set<string>();
   for (const colorScheme of ['light', 'dark'] as const) {
@@ -159,7 +176,7 @@ test('the HTML file has no scripts or external resources, follows the colour sch
 
 for (const theme of themeNames) {
   test(`the page is accessible in ${theme}`, async () => {
-    const opened = await open({ ...shown(twoLeaders()), outdated }, { theme, width: 760, height: 720 });
+    const opened = await open({ ...pageState(twoLeaders()), outdated: outdatedNotice }, { theme, width: 760, height: 720 });
     assert.deepEqual(await violations(opened.page), []);
     await opened.picture(`drill-${theme}`);
   });
@@ -174,7 +191,11 @@ test('a verification verdict links to its reasons, and is green only when fixed'
     ['not-reproduced', 'caution', 'Not reproduced: nothing failed before.'],
   ] as const;
   for (const [index, [verdict, tone, conclusion]] of cases.entries()) {
-    const opened = await open(shown(twoLeaders()), { theme: index % 2 === 0 ? 'Light Modern' : 'Dark Modern', width: 700, height: 620 });
+    const opened = await open(pageState(twoLeaders()), {
+      theme: index % 2 === 0 ? 'Light Modern' : 'Dark Modern',
+      width: 700,
+      height: 620,
+    });
     const { page, tell, asked } = opened;
     const reasons = [{ message: '`leader?/0` returns <b>false</b>.', ...place }];
     const checks = [{ name: 'one leader', before: 'failed', after: 'passed' }];

@@ -7,37 +7,37 @@ import { samples } from './samples';
 
 after(closeBrowser);
 
-const type = ['font-family', 'font-size', 'font-weight', 'line-height', 'color'];
-const box = ['padding', 'border-radius', 'border-left-width', 'background-color'];
+const fontProperties = ['font-family', 'font-size', 'font-weight', 'line-height', 'color'];
+const boxProperties = ['padding', 'border-radius', 'border-left-width', 'background-color'];
 
 /** For each selector, the CSS properties to compare and the minimum number of sample pages that must contain it. */
-const parts: Readonly<Record<string, readonly [properties: readonly string[], pages: number]>> = {
-  body: [[...type, 'background-color'], 8],
+const sharedComponents: Readonly<Record<string, readonly [properties: readonly string[], pages: number]>> = {
+  body: [[...fontProperties, 'background-color'], 8],
   'main.page': [['max-width', 'padding'], 8],
-  'header .eyebrow': [type, 8],
-  'header .stage-name': [[...type, ...box], 8],
-  'header h1': [type, 8],
-  'main :not(summary, .trade-off) > h2': [type, 8],
+  'header .eyebrow': [fontProperties, 8],
+  'header .stage-name': [[...fontProperties, ...boxProperties], 8],
+  'header h1': [fontProperties, 8],
+  'main :not(summary, .trade-off) > h2': [fontProperties, 8],
   'main :is(a, button.link)': [['color', 'font-family', 'text-decoration-line'], 5],
-  'main :not(pre) > code': [['font-family', 'color', ...box], 5],
-  'main .listing': [box, 4],
-  '.callout.good': [[...box, 'border-left-color'], 2],
+  'main :not(pre) > code': [['font-family', 'color', ...boxProperties], 5],
+  'main .listing': [boxProperties, 4],
+  '.callout.good': [[...boxProperties, 'border-left-color'], 2],
   '.sign.good': [['color', 'font-weight'], 5],
   '.sign.bad': [['color', 'font-weight'], 4],
   '.badge': [['font-size', 'font-weight', 'padding', 'border-radius'], 2],
   '.fold > summary': [['padding', 'gap'], 5],
   'details:not(.fold) > summary': [['color'], 2],
-  'thead th': [type, 3],
-  'button.small': [[...type, ...box], 3],
+  'thead th': [fontProperties, 3],
+  'button.small': [[...fontProperties, ...boxProperties], 3],
   ':focus': [['outline', 'outline-offset'], 8],
 };
 
-interface Found {
+interface ComponentStyle {
   readonly selector: string;
   readonly style: Readonly<Record<string, string>>;
 }
 
-async function stylesOn(page: Page): Promise<readonly Found[]> {
+async function stylesOn(page: Page): Promise<readonly ComponentStyle[]> {
   // Press a key first, because the focus ring appears only after keyboard input.
   await page.keyboard.press('Shift');
   await page.locator('main :is(a, button)').first().focus();
@@ -48,15 +48,15 @@ async function stylesOn(page: Page): Promise<readonly Found[]> {
         const style = element && getComputedStyle(element);
         return style ? [{ selector, style: Object.fromEntries(properties.map((one) => [one, style.getPropertyValue(one)])) }] : [];
       }),
-    Object.entries(parts),
+    Object.entries(sharedComponents),
   );
 }
 
 test('header, type, links, code, callouts, badges, folds, tables, buttons and the focus ring are the same on every page', async () => {
-  const styles: (readonly (Found & { readonly name: string })[])[] = [];
+  const styles: (readonly (ComponentStyle & { readonly name: string })[])[] = [];
   for (const [name, open] of Object.entries(samples))
     styles.push((await stylesOn(await open({ theme: 'Light Modern' }))).map((part) => ({ ...part, name })));
-  for (const [selector, [, pages]] of Object.entries(parts)) {
+  for (const [selector, [, pages]] of Object.entries(sharedComponents)) {
     const found = styles.flat().filter((part) => part.selector === selector);
     assert.ok(found.length >= pages, `${selector} is only on: ${found.map(({ name }) => name).join(', ')}`);
     for (const { name, style } of found) assert.deepEqual({ name, selector, style }, { name, selector, style: found[0]?.style });

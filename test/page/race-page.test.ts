@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isRaceRequest } from '../../client/webview/race/messages';
-import { closeBrowser, type Opening, openPage, themeNames, violations } from './browser';
-import { crashFailure, raceFailure as failure, outdated, passedRace, shownRace as shown } from './samples';
+import { closeBrowser, openPage, type PageOptions, themeNames, violations } from './browser';
+import { crashFailure, raceFailure as failure, outdatedNotice, passedRace, shownRace as shown } from './samples';
 
 after(closeBrowser);
 
-const open = (state: unknown, opening: Opening = {}) => openPage({ kind: 'race', state, ...opening });
+const open = (state: unknown, opening: PageOptions = {}) => openPage({ kind: 'race', state, ...opening });
 
 test('each step is in the column of its call, and the keyboard reaches every button and link in order', async () => {
   const { page, said, asked, complaints } = await open(shown);
@@ -42,10 +42,10 @@ test('Save is hidden for saved or unsavable races, and the outdated notice survi
   await tell({ type: 'race', shown: { ...shown, failure: unsavable } });
   await page.getByText('It cannot be saved').waitFor();
   assert.equal(await save.count(), 0);
-  await tell({ type: 'race', shown: { ...shown, isSaved: true, outdated } });
-  await page.getByRole('status').getByText(outdated).waitFor();
+  await tell({ type: 'race', shown: { ...shown, isSaved: true, outdated: outdatedNotice } });
+  await page.getByRole('status').getByText(outdatedNotice).waitFor();
   await reload();
-  await page.getByRole('status').getByText(outdated).waitFor();
+  await page.getByRole('status').getByText(outdatedNotice).waitFor();
   assert.equal(await save.count(), 0);
   assert.equal(await page.getByText('It cannot be saved').count(), 0);
 });
@@ -65,13 +65,13 @@ test('the stale read and the dependent write are marked, and an info finding is 
   assert.equal(await page.getByRole('button', { name: 'Find a fix' }).count(), 0);
 });
 
-const remedy = 'Reload the row with `FOR UPDATE`.';
+const adviceText = 'Reload the row with `FOR UPDATE`.';
 const tried = [{ title: 'Wrap it in a transaction', reason: 'the race still fails.' }];
-const explained = {
+const raceWithAdvice = {
   ...shown,
   failure: {
     ...failure,
-    remedy,
+    remedy: adviceText,
     confirms: [{ rule: 'repo-read-modify-write', path: 'lib/shop.ex', line: 31 }],
     sameCause: [7, 9].map((line) => ({ path: 'lib/cart.ex', line })),
   },
@@ -88,7 +88,7 @@ const fix = {
 };
 
 test('the page shows advice, rejected candidates or a proven fix, and previews only a proven fix', async () => {
-  const { page, tell, asked, complaints } = await open(explained);
+  const { page, tell, asked, complaints } = await open(raceWithAdvice);
   const textOf = async (selector: string) => (await page.locator(selector).first().innerText()).replace(/\s+/g, ' ');
   const preview = page.getByRole('button', { name: 'Preview the edit' });
   assert.match(
@@ -96,21 +96,21 @@ test('the page shows advice, rejected candidates or a proven fix, and previews o
     /Confirms repo-read-modify-write at lib\/shop.ex:31 The same cause fails at lib\/cart.ex:7 ?, lib\/cart.ex:9/,
   );
   assert.equal(await textOf('section'), 'Remedy Reload the row with FOR UPDATE.');
-  await tell({ type: 'race', shown: { ...explained, fix: { tried } } });
+  await tell({ type: 'race', shown: { ...raceWithAdvice, fix: { tried } } });
   await page.getByText('Wrap it in a transaction: the race still fails.').waitFor();
   assert.deepEqual(
     [await textOf('section'), await preview.count()],
     ['Remedy No edit could be proven. Reload the row with FOR UPDATE.', 0],
   );
   const withheld = { ...tried[0], verdict: 'Not proven', path: 'lib/audit.ex', line: 4, caveats: [], hunks: '+ <b>locked</b>' };
-  await tell({ type: 'race', shown: { ...explained, fix: { tried, withheld } } });
+  await tell({ type: 'race', shown: { ...raceWithAdvice, fix: { tried, withheld } } });
   await page.getByText(withheld.hunks).waitFor();
   assert.deepEqual([await page.getByRole('button', { name: 'lib/audit.ex:4' }).count(), await preview.count()], [1, 0]);
-  await tell({ type: 'race', shown: { ...explained, fix } });
+  await tell({ type: 'race', shown: { ...raceWithAdvice, fix } });
   await preview.click();
   await asked('preview-fix');
   assert.match(await textOf('section'), /12 schedules.* Existing duplicates .* lib\/shop.ex priv\S+ \(new\)/);
-  await tell({ type: 'race', shown: { ...explained, fix: { ...fix, applied: true } } });
+  await tell({ type: 'race', shown: { ...raceWithAdvice, fix: { ...fix, applied: true } } });
   await page.getByText('Applied fix').waitFor();
   assert.equal(await page.getByRole('button', { name: /Preview|Find a fix/ }).count(), 0);
   assert.deepEqual(complaints, []);
@@ -155,8 +155,8 @@ test('a pass replaces the failure and lists its coverage, and other outcomes are
     await page.getByText(`It is ${status}.`).waitFor();
     assert.deepEqual([await count('.good, b'), await count('pre')], [0, 1]);
   }
-  await tell({ type: 'race', shown: { ...passedRace, outdated } });
-  await page.getByText(outdated).waitFor();
+  await tell({ type: 'race', shown: { ...passedRace, outdated: outdatedNotice } });
+  await page.getByText(outdatedNotice).waitFor();
   assert.equal(await count('.good'), 0);
   assert.deepEqual(complaints, []);
 });
@@ -176,7 +176,7 @@ test('text from the application is escaped, and long text keeps both columns on 
 
 for (const theme of themeNames) {
   test(`the race page is accessible in ${theme}`, async () => {
-    const opened = await open({ ...explained, fix, outdated }, { theme, width: 760, height: 900 });
+    const opened = await open({ ...raceWithAdvice, fix, outdated: outdatedNotice }, { theme, width: 760, height: 900 });
     assert.deepEqual(await violations(opened.page), []);
     await opened.picture(`race-${theme}`);
     await opened.tell({ type: 'race', shown: crash });

@@ -1,9 +1,9 @@
 /** Sample content for every kind of page, so that tests can compare them. */
 import { execFileSync } from 'node:child_process';
 import type { Page } from 'playwright-core';
-import { shownFormat as diagnosisFormat } from '../../client/webview/diagnosis/messages';
-import { shownFormat as drillFormat } from '../../client/webview/drill/messages';
-import { type Failure, shownFormat as raceFormat, type ShownRace, type Step } from '../../client/webview/race/messages';
+import { pageStateVersion as diagnosisFormat } from '../../client/webview/diagnosis/messages';
+import { pageStateVersion as drillFormat } from '../../client/webview/drill/messages';
+import { type Failure, pageStateVersion as raceFormat, type ShownRace, type Step } from '../../client/webview/race/messages';
 import { reviewPage } from '../../client/webview/review/page';
 import { documentOf, type ReviewDocument } from '../../core/review/document';
 import { investigateDiagnosis } from '../../doctor/investigation';
@@ -11,7 +11,7 @@ import { htmlOf } from '../../lab/drill/picture/document';
 import { pictureOf } from '../../lab/drill/picture/picture';
 import { cause, cluster } from '../support/diagnoses';
 import { twoLeaders } from '../support/drill-stories';
-import { type Opening, openPage, openStatic } from './browser';
+import { openPage, openStatic, type PageOptions } from './browser';
 
 const step = (side: Step['side'], label: string, line: number): Step => ({ side, node: side, label, path: 'lib/shop.ex', line });
 
@@ -60,7 +60,7 @@ export const shownRace: ShownRace = {
   isSaved: false,
 };
 
-export const outdated = 'The last run ended before it had a result.';
+export const outdatedNotice = 'The last run ended before it had a result.';
 
 const { failure: _, ...withoutFailure } = shownRace;
 
@@ -98,20 +98,20 @@ const investigation = investigateDiagnosis(
   { project: 'shop', names: {}, deployments: [] },
 );
 
-const scripted = (kind: NonNullable<Opening['kind']>, state?: unknown) => async (opening: Opening) =>
+const webviewOpener = (kind: NonNullable<PageOptions['kind']>, state?: unknown) => async (opening: PageOptions) =>
   (await openPage({ ...opening, kind, state })).page;
 
 export const samples = {
-  design: scripted('design', { answers: { kind: 'inventory', name: 'seat reservations', runs: ['none'], held: 'moment', nodes: 5 } }),
-  simulator: scripted('simulator'),
+  design: webviewOpener('design', { answers: { kind: 'inventory', name: 'seat reservations', runs: ['none'], held: 'moment', nodes: 5 } }),
+  simulator: webviewOpener('simulator'),
   review: (opening) => openStatic(reviewHtml(reviewOf('examples/election')), opening),
-  diagnosis: scripted('diagnosis', { format: diagnosisFormat, investigation, root: 'file:///shop', logs: { '': 'file:///app.log' } }),
-  race: scripted('race', { ...shownRace, outdated }),
-  'passed race': scripted('race', passedRace),
-  drill: scripted('drill', { format: drillFormat, root: 'file:///shop', item: 'drill', picture, outdated }),
+  diagnosis: webviewOpener('diagnosis', { format: diagnosisFormat, investigation, root: 'file:///shop', logs: { '': 'file:///app.log' } }),
+  race: webviewOpener('race', { ...shownRace, outdated: outdatedNotice }),
+  'passed race': webviewOpener('race', passedRace),
+  drill: webviewOpener('drill', { format: drillFormat, root: 'file:///shop', item: 'drill', picture, outdated: outdatedNotice }),
   'drill file': (opening) =>
     openStatic(
       htmlOf([picture], ({ path }) => `https://page.test/${path}`),
       opening,
     ),
-} satisfies Readonly<Record<string, (opening: Opening) => Promise<Page>>>;
+} satisfies Readonly<Record<string, (opening: PageOptions) => Promise<Page>>>;

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { openEdited } from '../../cli/src/race/candidates';
-import { suggestedAt } from '../../core/cures/suggested';
+import { openEditedProject } from '../../cli/src/race/candidates';
+import { lintCandidatesAt } from '../../core/race-fixes/suggested';
 import { applyEdits, lineStarts } from '../../core/text/positions';
 import type { DrillHistory } from '../../lab/history/drill';
 import { replay } from '../../lab/oracles/drill/state';
@@ -21,7 +21,7 @@ interface Position {
   readonly column: number;
 }
 
-interface Offer {
+interface JsonEdit {
   readonly edits: readonly { readonly path?: string; readonly range: { start: Position; end: Position }; readonly newText: string }[];
 }
 
@@ -29,8 +29,8 @@ interface Finding {
   readonly rule: string;
   readonly path: string;
   readonly range: { readonly start: Position };
-  readonly fix?: Offer;
-  readonly suggestions?: readonly Offer[];
+  readonly fix?: JsonEdit;
+  readonly suggestions?: readonly JsonEdit[];
 }
 
 /** The result of one race or drill in the JSON report. */
@@ -50,12 +50,12 @@ interface Run {
 }
 
 /** A file may need several edits, because one edit can leave a follow-up finding. */
-const mostEditsOfFile = 3;
+const maxEditsPerFile = 3;
 
 /** Runs the batch's proofs in `root`, a copy of the batch that is edited in place. */
 export async function prove(t: TestContext, batch: Batch, root: string, env: Env = {}): Promise<void> {
   const findings = await check(root);
-  const unreported = batch.proofs.filter((proof) => !findings.some((finding) => isOf(proof, finding)));
+  const unreported = batch.proofs.filter((proof) => !findings.some((finding) => belongsToProof(proof, finding)));
   assert.deepEqual(namesOf(unreported), [], 'These have no finding of their rule.');
 
   const before = await run(batch, root, env);
@@ -101,7 +101,8 @@ async function check(cwd: string): Promise<readonly Finding[]> {
   return JSON.parse((await netsplit(['check', '--format', 'json', '--no-cache'], { cwd })).stdout).findings;
 }
 
-const isOf = (proof: Proof, { rule, path }: Finding): boolean => rule === proof.rule && [proof.file, 'lib/application.ex'].includes(path);
+const belongsToProof = (proof: Proof, { rule, path }: Finding): boolean =>
+  rule === proof.rule && [proof.file, 'lib/application.ex'].includes(path);
 
 /**
  * Applies the first quick fix of each proof's finding and of any follow-up findings, until nothing is reported. Other rules' findings that
@@ -109,7 +110,7 @@ const isOf = (proof: Proof, { rule, path }: Finding): boolean => rule === proof.
  */
 async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly Finding[]): Promise<void> {
   const keyOf = (finding: Finding) => `${finding.path}: ${finding.rule}`;
-  const foreign = new Set(first.filter((finding) => !proofs.some((proof) => isOf(proof, finding))).map(keyOf));
+  const foreign = new Set(first.filter((finding) => !proofs.some((proof) => belongsToProof(proof, finding))).map(keyOf));
   const counts = new Map<string, number>();
   for (let findings = first; findings.length > 0; findings = await check(root)) {
     const own = findings.filter((finding) => !foreign.has(keyOf(finding)));
@@ -118,14 +119,15 @@ async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly 
     const changed = new Set<string>();
     for (const finding of own) {
       const failure = (problem: string) => `${keyOf(finding)} ${problem}:\n${readFileSync(path.join(root, finding.path), 'utf8')}`;
-      const offer = finding.fix ?? finding.suggestions?.[0] ?? (await labOfferFor(root, finding)) ?? assert.fail(failure('has no edit'));
-      const files = new Set(offer.edits.map((edit) => edit.path ?? finding.path));
+      const firstEdit =
+        finding.fix ?? finding.suggestions?.[0] ?? (await labCandidateFor(root, finding)) ?? assert.fail(failure('has no edit'));
+      const files = new Set(firstEdit.edits.map((edit) => edit.path ?? finding.path));
       if ([...files].some((file) => changed.has(file))) continue;
       const count = (counts.get(finding.path) ?? 0) + 1;
-      assert.ok(count <= mostEditsOfFile, failure(`remains after ${mostEditsOfFile} edits`));
+      assert.ok(count <= maxEditsPerFile, failure(`remains after ${maxEditsPerFile} edits`));
       counts.set(finding.path, count);
       for (const file of files) {
-        apply(path.join(root, file), { edits: offer.edits.filter((edit) => (edit.path ?? finding.path) === file) });
+        apply(path.join(root, file), { edits: firstEdit.edits.filter((edit) => (edit.path ?? finding.path) === file) });
         changed.add(file);
       }
     }
@@ -133,15 +135,15 @@ async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly 
 }
 
 /** Returns the finding's first lab-only candidate, which `check` does not print. */
-async function labOfferFor(root: string, finding: Finding): Promise<Offer | undefined> {
-  const opened = (await openEdited(root, new Map())) ?? assert.fail(`${root} is no project.`);
+async function labCandidateFor(root: string, finding: Finding): Promise<JsonEdit | undefined> {
+  const opened = (await openEditedProject(root, new Map())) ?? assert.fail(`${root} is no project.`);
   const { linted, context } = await opened.lint(finding.path);
-  const [candidate] = suggestedAt(linted, [finding.range.start.line], context, ({ id }) => id === finding.rule);
+  const [candidate] = lintCandidatesAt(linted, [finding.range.start.line], context, ({ id }) => id === finding.rule);
   const wholeFile = { start: { line: 1, column: 1 }, end: { line: Number.POSITIVE_INFINITY, column: 1 } };
   return candidate && { edits: candidate.files.map((file) => ({ path: file.path, range: wholeFile, newText: file.after })) };
 }
 
-function apply(file: string, { edits }: Offer): void {
+function apply(file: string, { edits }: JsonEdit): void {
   const text = readFileSync(file, 'utf8');
   const starts = lineStarts(text);
   const offsetOf = ({ line, column }: Position) => (starts[line - 1] ?? text.length) + column - 1;

@@ -30,7 +30,7 @@ interface Manifest {
   };
 }
 
-export async function offeredNames(t: TestContext): Promise<Readonly<Record<string, readonly string[]>>> {
+export async function publicNames(t: TestContext): Promise<Readonly<Record<string, readonly string[]>>> {
   const cwd = projectOf(t);
   const { name, publisher, bin, contributes }: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
   const [flags, answers, tools] = await Promise.all([commandsAndFlags(cwd), lspFields(t, cwd), mcpTools(t, cwd)]);

@@ -6,10 +6,10 @@ import test from 'node:test';
 import Ajv from 'ajv';
 import { netsplit, read } from '../cli/netsplit';
 import { check, contractOf, missing, projectOf, releases } from './contract';
-import { offeredNames } from './offered';
+import { publicNames } from './offered';
 
 test('every public name of an earlier release still exists', async (t) => {
-  const offered = await offeredNames(t);
+  const offered = await publicNames(t);
   const names = Object.fromEntries(Object.entries(offered).map(([kind, list]) => [kind, [...new Set(list)].join(' ')]));
   // Copy this file into `names` when writing the next release's contract.
   writeFileSync('out/test/release-names.json', `${JSON.stringify(names, null, 2)}\n`);

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after } from 'node:test';
-import { named } from '../../design/code/names';
+import { fillPlaceholders } from '../../design/code/names';
 import { recipes } from '../../design/code/recipes';
 import { beamEnv } from '../elixir/beam';
 import { elixirFiles, readSource } from '../elixir/sources';
@@ -55,7 +55,7 @@ const subjects = {
 
 const generated = Object.entries(subjects).map(([name, recipe]) => {
   assert.ok(typeof recipe === 'object', `${name} has no recipe`);
-  return { name, recipe, fill: (template: string) => named(template, 'my_app', 'MyApp', name) };
+  return { name, recipe, fill: (template: string) => fillPlaceholders(template, 'my_app', 'MyApp', name) };
 });
 
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-sql-'));

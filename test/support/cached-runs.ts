@@ -8,7 +8,7 @@ import { openWorkspace } from '../../cli/src/lint/open-workspace';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
 
-export interface Run {
+export interface CheckOptions {
   readonly cwd: string;
   /** The cache directory. If undefined, no cache is used. */
   readonly home?: string;
@@ -18,7 +18,7 @@ export interface Run {
 }
 
 /** Returns the report data as plain JSON, and the files that were linted rather than read from the cache. */
-export async function check({ cwd, home, paths = ['.'], strict = true, suggesting = true }: Run) {
+export async function check({ cwd, home, paths = ['.'], strict = true, suggesting = true }: CheckOptions) {
   const program = path.resolve('LICENSE');
   const cache = home === undefined ? undefined : openCache(openCacheFiles({ env: { XDG_CACHE_HOME: home }, program }), cwd);
   const linted = new Set<string>();
@@ -35,7 +35,7 @@ export async function check({ cwd, home, paths = ['.'], strict = true, suggestin
   const run = await openWorkspace(cwd, paths, { cache });
   const { targets } = await findTargets(paths, run.workspace, asked, cwd);
   const { before, after: _, old: __, ...rest } = await lintTargets({ ...run, targets, rules: watched, cwd, cache, suggesting });
-  const told = (key: string, value: unknown) =>
+  const jsonReplacer = (key: string, value: unknown) =>
     key === 'rule' ? (value as Rule).id : /^(?:unless|suggestions)$/.test(key) ? undefined : value;
-  return { report: JSON.parse(JSON.stringify({ results: before.results, ...rest }, told)), linted: [...linted].sort() };
+  return { report: JSON.parse(JSON.stringify({ results: before.results, ...rest }, jsonReplacer)), linted: [...linted].sort() };
 }

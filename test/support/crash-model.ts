@@ -1,7 +1,7 @@
 /** Simulates a call that uses a database, a mailer and an external provider, to produce crash histories without real nodes. */
 import type { History, Run, Side, Step } from '../../lab/history/race';
 import { crashPoints } from '../../lab/oracles/race/durable';
-import { type Damaged, survivesRetry } from '../../lab/oracles/race/retry';
+import { type RetryFailure, survivesRetry } from '../../lab/oracles/race/retry';
 
 /**
  * One step of the simulated call:
@@ -33,9 +33,9 @@ export type Operation =
   | ('job' | 'mail' | 'charge' | 'charge once');
 
 type Row = Record<string, string | null>;
-type World = Record<string, Row[]>;
+type RowsByTable = Record<string, Row[]>;
 
-const initial = (): World => ({
+const initialRows = (): RowsByTable => ({
   accounts: [{ id: '700000001', plan: 'free', token: null, paid_until: '2030-01-01' }],
   wallets: [
     { id: '710000001', balance: '10' },
@@ -53,7 +53,7 @@ const initial = (): World => ({
 type Write = readonly [table: string, change: (rows: Row[], side: Side) => unknown];
 const insert: Write[1] = (rows) => rows.push({ account: '700000001' });
 const insertOnce: Write[1] = (rows, side) => rows.length === 0 && insert(rows, side);
-const move =
+const incrementColumn =
   (index: number, column: string, by: number): Write[1] =>
   (rows) =>
     Object.assign(rows[index] ?? {}, { [column]: `${Number(rows[index]?.[column]) + by}` });
@@ -61,9 +61,9 @@ const move =
 const writes: Partial<Record<Operation, Write>> = {
   mark: ['events', insertOnce],
   set: ['accounts', ([row = {}], side) => Object.assign(row, { plan: 'pro', token: `random ${side}` })],
-  add: ['wallets', move(0, 'balance', 5)],
-  take: ['wallets', move(1, 'balance', -5)],
-  try: ['tasks', move(0, 'attempts', 1)],
+  add: ['wallets', incrementColumn(0, 'balance', 5)],
+  take: ['wallets', incrementColumn(1, 'balance', -5)],
+  try: ['tasks', incrementColumn(0, 'attempts', 1)],
   renumber: ['tasks', ([row = {}]) => Object.assign(row, { position: '0' })],
   'begin plan': ['accounts', ([row = {}]) => Object.assign(row, { plan: 'changing' })],
   extend: ['accounts', ([row = {}]) => Object.assign(row, { paid_until: `${Number(row.paid_until?.slice(0, 4)) + 1}-01-01` })],
@@ -82,11 +82,11 @@ const writes: Partial<Record<Operation, Write>> = {
 };
 
 function run(program: readonly Operation[], order: 'a' | 'b' | 'ab', isJob: boolean, crashAfter?: number): Run {
-  let stored = initial();
-  const outside: World = {};
+  let stored = initialRows();
+  const outside: RowsByTable = {};
   const steps: Step[] = [];
   for (const side of [...order] as Side[]) {
-    let open: World | undefined;
+    let open: RowsByTable | undefined;
     for (const [index, operation] of program.entries()) {
       if (side === 'a' && steps.length === crashAfter) break;
       if (operation === 'begin') {
@@ -116,7 +116,7 @@ function run(program: readonly Operation[], order: 'a' | 'b' | 'ab', isJob: bool
   }
   const answers = Object.fromEntries([...order].map((side) => [side, { value: { atom: ':ok' } }]));
   const jobs = isJob ? { a: 'retried' as const } : {};
-  const state = { observed: [], before: initial(), rows: { ...stored, ...outside } };
+  const state = { observed: [], before: initialRows(), rows: { ...stored, ...outside } };
   return { nodes: 2, order, steps, followed: true, answers, jobs, ...state, ...(crashAfter !== undefined && { diedAfter: crashAfter }) };
 }
 
@@ -128,7 +128,10 @@ interface Options {
 }
 
 /** The failing verdicts of all crashes of a program. */
-export function crashAll(program: readonly Operation[], { isJob = false, ignore = [], isExhaustive = false }: Options = {}): Damaged[] {
+export function crashAll(
+  program: readonly Operation[],
+  { isJob = false, ignore = [], isExhaustive = false }: Options = {},
+): RetryFailure[] {
   const [once, other, twice] = [run(program, 'a', isJob), run(program, 'b', isJob), run(program, 'ab', isJob)];
   const keys = { accounts: 'id', wallets: 'id', tasks: 'id' };
   const history: History = { version: 1, startedAt: Date.UTC(2030, 0, 1), nodeNames: [], keys, ignore, runs: [once, other, twice] };

@@ -18,7 +18,7 @@ end
 `;
 
 /** Like `application`, but also starts libcluster. */
-export const clustered = application
+export const clusteredApplication = application
   .replace('[Shop.Leader]', '[{Cluster.Supervisor, [topologies(), []]}, Shop.Leader]')
   .replace('end\nend', 'end\n\n  defp topologies, do: Application.fetch_env!(:libcluster, :topologies)\nend');
 
@@ -46,7 +46,7 @@ config :libcluster,
 `;
 
 /** RPC wrappers that set a timeout, and return failures as `{:error, reason}`. */
-export const remote = `defmodule Shop.Remote do
+export const rpcWrapperSource = `defmodule Shop.Remote do
   def call(node, module, function, args) do
     case :rpc.call(node, module, function, args, 5_000) do
       {:badrpc, reason} -> {:error, reason}
@@ -63,7 +63,7 @@ end
 `;
 
 /** Like `rpcWrapperSource`, but `call/4` has no timeout. */
-export const endless = remote.replace('function, args, 5_000) do', 'function, args) do');
+export const wrapperWithoutTimeout = rpcWrapperSource.replace('function, args, 5_000) do', 'function, args) do');
 
 /** Calls the wrappers in ways that would be reported for a direct `:rpc` call. */
 export const stock = `defmodule Shop.Stock do
@@ -81,7 +81,7 @@ end
 `;
 
 /** Like `stock`, but calls `:rpc` directly. */
-export const bare = stock
+export const stockWithDirectRpc = stock
   .replace('{:ok, count} <- [Shop.Remote.call(node, Shop.Counts, :of, [sku])]', 'count <- [:rpc.call(node, Shop.Counts, :of, [sku])]')
   .replace(
     '{:ok, count} = Shop.Remote.ask(node, Shop.Counts, :of, [sku])',
@@ -94,18 +94,18 @@ export const files = {
   'lib/shop/application.ex': application,
   'lib/shop/leader.ex': leader,
   'lib/shop/names.ex': names,
-  'lib/shop/remote.ex': remote,
+  'lib/shop/remote.ex': rpcWrapperSource,
   'lib/shop/stock.ex': stock,
 };
 
 /** The findings in `files`: a topology that nothing starts, and a singleton that every node starts. */
-export const found = [
+export const expectedFindings = [
   ['config/prod.exs', 'libcluster-supervisor-wiring'],
   ['lib/shop/leader.ex', 'global-name-already-started'],
 ] as const;
 
 /** A module that invalidates a cache entry. `inTransaction` calls it before the commit. */
-export const clearing = 'defmodule Shop.Prices do\n  use Shop.Base\n  def changed(id), do: Cachex.del(:prices, id)\nend\n';
+export const cacheClearingSource = 'defmodule Shop.Prices do\n  use Shop.Base\n  def changed(id), do: Cachex.del(:prices, id)\nend\n';
 
 export const inTransaction = `defmodule Shop.Updates do
   def change(item, changeset) do

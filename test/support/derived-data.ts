@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import type { Recorder } from '../../core/analysis/sources/source-file';
 
-const bySource = new Map<string, unknown>();
+const deriveFunctionsBySource = new Map<string, unknown>();
 
 /** A recorder that returns clones, as a cache hit would. A rule that relies on the identity of derived data fails its examples. */
-export const copying: Recorder = {
+export const cloningRecorder: Recorder = {
   attach: () => undefined,
   note: () => undefined,
   noteDerived: () => undefined,
@@ -13,9 +13,9 @@ export const copying: Recorder = {
   search: (_name, _argument, find) => find(),
   derived(_source, derive, make) {
     const source = String(derive);
-    if (!bySource.has(source)) bySource.set(source, derive);
+    if (!deriveFunctionsBySource.has(source)) deriveFunctionsBySource.set(source, derive);
     assert.equal(
-      bySource.get(source),
+      deriveFunctionsBySource.get(source),
       derive,
       `The cache cannot tell apart two functions with this source. Define each at the top level:\n${source}`,
     );

@@ -3,35 +3,35 @@ import type { DrillEvent, DrillHistory, Look, NodeState, Process, Timeline } fro
 import type { CallOutline } from '../../lab/history/traffic';
 import type { Version } from '../../lab/history/versions';
 import type { ruleOf } from '../../lab/oracles/drill/causes';
-import { Cluster, type Design, historyOf, listsEveryNode, type Plant, placeOf, processOf } from './drill-model';
+import { Cluster, historyOf, listsEveryNode, type ModelConfig, type PlantedBug, placeOf, processOf } from './drill-model';
 
-export interface Headline {
+export interface FailureCase {
   readonly history: () => DrillHistory;
   /** The items drawn in red at the time of the failure, as `WHERE: ROW: LABEL`. `WHERE` is a node or `cluster`. */
   readonly red: readonly string[];
 }
 
-export const plain: Design = { nodes: 3, scenarios: ['cut'], registry: 'global', delay: 1, data: 'none', dice: [5] };
+export const defaultModelConfig: ModelConfig = { nodes: 3, scenarios: ['cut'], registry: 'global', delay: 1, data: 'none', dice: [5] };
 
-const planted = (plant: Plant, red: readonly string[], design: Partial<Design> = {}): Headline => ({
-  history: () => historyOf({ ...plain, ...design }, [plant]),
+const caseWithBug = (plant: PlantedBug, red: readonly string[], design: Partial<ModelConfig> = {}): FailureCase => ({
+  history: () => historyOf({ ...defaultModelConfig, ...design }, [plant]),
   red,
 });
-const everywhere = (change: (look: Look, label: string, cluster: Cluster) => Partial<Look>): Plant => ({
+const alterAllLooks = (change: (look: Look, label: string, cluster: Cluster) => Partial<Look>): PlantedBug => ({
   distort: (look, label, cluster) => ({ ...look, ...change(look, label, cluster) }),
 });
-const on = (node: string, change: (look: Look, cluster: Cluster) => Partial<Look>): Plant =>
-  everywhere((look, label, cluster) => (label === node ? change(look, cluster) : {}));
-const without = ({ names, processes }: Look, module: string) => ({
+const alterLookOn = (node: string, change: (look: Look, cluster: Cluster) => Partial<Look>): PlantedBug =>
+  alterAllLooks((look, label, cluster) => (label === node ? change(look, cluster) : {}));
+const withoutModule = ({ names, processes }: Look, module: string) => ({
   names: names.filter(({ pid }) => !pid.endsWith(module)),
   processes: Object.fromEntries(Object.entries(processes).filter(([, process]) => process.module !== module)),
 });
-const running = ({ processes }: Look, more: Readonly<Record<string, Process>>) => ({ processes: { ...processes, ...more } });
-const stored = ({ observed }: Look, change: (values: readonly number[]) => readonly number[]) =>
+const withProcesses = ({ processes }: Look, more: Readonly<Record<string, Process>>) => ({ processes: { ...processes, ...more } });
+const withStoredValues = ({ observed }: Look, change: (values: readonly number[]) => readonly number[]) =>
   observed && 'values' in observed ? { observed: { values: change(observed.values) } } : {};
 const crash = (cluster: Cluster, node: string) =>
   cluster.report(node, { kind: 'crash', module: 'Peers', reason: '{:erpc, :timeout}', place: placeOf('Peers') });
-const becomes = (state: NodeState, reason?: string): Plant => ({
+const newNodeReaches = (state: NodeState, reason?: string): PlantedBug => ({
   act(cluster) {
     cluster.emit({ type: 'node', node: 'd', state: 'booting' });
     cluster.at += 2000;
@@ -48,8 +48,8 @@ const calls = [
  * Returns the history of a cut after which the cluster does not settle. The read call succeeds before the fault, and the events before the
  * fault serve as the control run.
  */
-function withCalls(plant: Plant): DrillHistory {
-  const history = structuredClone(historyOf(plain, [plant]));
+function withCalls(plant: PlantedBug): DrillHistory {
+  const history = structuredClone(historyOf(defaultModelConfig, [plant]));
   const works = (at: number): DrillEvent => ({ at, since: at, type: 'calls', node: 'a', outcomes: [{ call: 0, key: 1 }] });
   const events = history.clusters[0]!.events.flatMap((event): readonly DrillEvent[] =>
     event.type === 'setup' ? [works(event.at), event] : [event],
@@ -90,9 +90,9 @@ export function withLeaders(
  * Returns a deploy history in which node c is replaced and then `act` runs. It has three timelines: mixed versions, old only and new only.
  */
 export function deployOf(act: (cluster: Cluster, isMixed: boolean) => void): DrillHistory {
-  const base = historyOf(plain, []);
+  const base = historyOf(defaultModelConfig, []);
   const roll = (from: Version, to: Version): Timeline => {
-    const cluster = new Cluster(plain, () => base);
+    const cluster = new Cluster(defaultModelConfig, () => base);
     cluster.emit({ type: 'scenario', scenario: 'deploy' });
     cluster.form([...'abc']);
     const formed = cluster.at;
@@ -114,8 +114,8 @@ export function deployOf(act: (cluster: Cluster, isMixed: boolean) => void): Dri
   };
 }
 
-export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>> = {
-  'application-exits': planted(
+export const failureCases: Readonly<Partial<Record<keyof typeof ruleOf, FailureCase>>> = {
+  'application-exits': caseWithBug(
     {
       act(cluster) {
         for (let times = 0; times < 4; times++, cluster.at += 700) crash(cluster, 'c');
@@ -125,33 +125,38 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
     },
     ['c: state: exited', 'c: Peers: exceeds its restart limit'],
   ),
-  'boot-fails': planted(becomes('boot-failed', 'failed to start child: Peers'), ['d: state: boot failed', 'd: Peers: fails to start']),
-  'boot-hangs': planted(becomes('boot-hung'), ['d: state: boot hangs']),
-  'stop-hangs': planted(becomes('stop-hung'), ['d: state: stop hangs']),
-  'no-mesh': planted(
-    everywhere(({ peers }, label) => ({ peers: label === 'b' ? peers : ['b'] })),
+  'boot-fails': caseWithBug(newNodeReaches('boot-failed', 'failed to start child: Peers'), [
+    'd: state: boot failed',
+    'd: Peers: fails to start',
+  ]),
+  'boot-hangs': caseWithBug(newNodeReaches('boot-hung'), ['d: state: boot hangs']),
+  'stop-hangs': caseWithBug(newNodeReaches('stop-hung'), ['d: state: stop hangs']),
+  'no-mesh': caseWithBug(
+    alterAllLooks(({ peers }, label) => ({ peers: label === 'b' ? peers : ['b'] })),
     ['a', 'c', 'cluster'].map((where) => `${where}: connections: not fully connected`),
   ),
-  deadlock: planted(
-    everywhere((look, label) => {
+  deadlock: caseWithBug(
+    alterAllLooks((look, label) => {
       const [module, callee] = label === 'a' ? ['Audit', 'c'] : ['Sync', 'a'];
-      return label === 'b' ? {} : running(look, { [`${label}/x`]: processOf(module, { waits: { id: '1', on: `${callee}/x` } }) });
+      return label === 'b' ? {} : withProcesses(look, { [`${label}/x`]: processOf(module, { waits: { id: '1', on: `${callee}/x` } }) });
     }),
     ['a: Audit calls: waits for node c', 'c: Audit chain: deadlocked'],
   ),
-  stuck: planted(
-    on('c', (look) => running(look, { 'c/x': processOf('Sync', { waits: { id: '1', on: 'c/y' } }), 'c/y': { module: 'Tracker' } })),
+  stuck: caseWithBug(
+    alterLookOn('c', (look) =>
+      withProcesses(look, { 'c/x': processOf('Sync', { waits: { id: '1', on: 'c/y' } }), 'c/y': { module: 'Tracker' } }),
+    ),
     ['c: Sync calls: waits for node c'],
   ),
-  'mnesia-split': planted(
-    on('c', ({ views }) => ({ views: views.map((view) => (view.kind === 'mnesia' ? { ...view, members: ['c'] } : view)) })),
+  'mnesia-split': caseWithBug(
+    alterLookOn('c', ({ views }) => ({ views: views.map((view) => (view.kind === 'mnesia' ? { ...view, members: ['c'] } : view)) })),
     ['c: Mnesia: sees c', 'cluster: Mnesia: nodes disagree'],
   ),
-  overlap: planted(
-    on('c', ({ names }) => ({ names: [...names, { registry: 'role', name: 'leader', pid: 'c' }] })),
+  overlap: caseWithBug(
+    alterLookOn('c', ({ names }) => ({ names: [...names, { registry: 'role', name: 'leader', pid: 'c' }] })),
     ['b: leader: leader, also on c', 'c: leader: leader, also on b'],
   ),
-  'assertion-fails': planted(
+  'assertion-fails': caseWithBug(
     {
       act: (cluster) =>
         cluster.emit({
@@ -165,75 +170,75 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
     },
     ['cluster: steps: line 7 fails'],
   ),
-  'always-false': planted(
-    on('c', () => ({ broken: ['in stock'] })),
+  'always-false': caseWithBug(
+    alterLookOn('c', () => ({ broken: ['in stock'] })),
     ['c: in stock: false'],
   ),
-  'no-holder': planted(
-    everywhere((look) => without(look, 'Billing')),
+  'no-holder': caseWithBug(
+    alterAllLooks((look) => withoutModule(look, 'Billing')),
     ['cluster: Billing: no holder'],
   ),
-  'no-leader': planted(
-    everywhere(({ names }) => ({ names: names.filter(({ registry }) => registry !== 'role') })),
+  'no-leader': caseWithBug(
+    alterAllLooks(({ names }) => ({ names: names.filter(({ registry }) => registry !== 'role') })),
     ['cluster: leader: no holder'],
   ),
-  'runs-nowhere': planted(
-    everywhere((look) => without(look, 'Clock')),
+  'runs-nowhere': caseWithBug(
+    alterAllLooks((look) => withoutModule(look, 'Clock')),
     ['cluster: Clock: no holder'],
   ),
-  'two-holders': planted(
-    on('c', (look) => ({
+  'two-holders': caseWithBug(
+    alterLookOn('c', (look) => ({
       names: look.names.map((holder) => (holder.name === 'Billing' ? { ...holder, pid: 'c/x' } : holder)),
-      ...running(look, { 'c/x': processOf('Billing') }),
+      ...withProcesses(look, { 'c/x': processOf('Billing') }),
     })),
     ['b: Billing: Billing, also on c', 'c: Billing: Billing, also on b'],
   ),
-  twin: planted(
-    on('a', (look, cluster) => running(look, { [cluster.pid('a', 'Billing')]: processOf('Billing') })),
+  twin: caseWithBug(
+    alterLookOn('a', (look, cluster) => withProcesses(look, { [cluster.pid('a', 'Billing')]: processOf('Billing') })),
     ['a: Billing: runs on without its name'],
   ),
-  'runs-twice': planted(
-    on('c', (look) => running(look, { 'c/x': processOf('Clock') })),
+  'runs-twice': caseWithBug(
+    alterLookOn('c', (look) => withProcesses(look, { 'c/x': processOf('Clock') })),
     ['b: Clock: Clock, also on c', 'c: Clock: Clock, also on b'],
   ),
   'true-twice': { history: () => withLeaders('a', 'ac'), red: ['a: Election.leader?: true', 'c: Election.leader?: true'] },
-  'name-unknown': planted(
-    on('c', ({ names }) => ({ names: names.filter(({ pid }) => !pid.endsWith('Worker') || pid.startsWith('c')) })),
+  'name-unknown': caseWithBug(
+    alterLookOn('c', ({ names }) => ({ names: names.filter(({ pid }) => !pid.endsWith('Worker') || pid.startsWith('c')) })),
     ['c: Worker lookup: 2 names not found', 'cluster: Worker lookup: 2 names not found'],
   ),
-  'views-differ': planted(
-    on('c', ({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') })),
+  'views-differ': caseWithBug(
+    alterLookOn('c', ({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') })),
     ['c: :workers members: sees none', 'cluster: :workers members: nodes disagree'],
   ),
-  'write-lost': planted(
-    everywhere((look) => stored(look, (values) => values.slice(1))),
+  'write-lost': caseWithBug(
+    alterAllLooks((look) => withStoredValues(look, (values) => values.slice(1))),
     ['cluster: writes: 1 lost'],
     { data: 'writes' },
   ),
-  'write-missing': planted(
-    on('c', (look) => stored(look, (values) => values.slice(2))),
+  'write-missing': caseWithBug(
+    alterLookOn('c', (look) => withStoredValues(look, (values) => values.slice(2))),
     ['c: stored writes: 2 missing'],
     { data: 'writes' },
   ),
-  'write-duplicated': planted(
-    everywhere((look) => stored(look, (values) => [1, ...values])),
+  'write-duplicated': caseWithBug(
+    alterAllLooks((look) => withStoredValues(look, (values) => [1, ...values])),
     ['cluster: writes: 1 duplicated'],
     { data: 'writes' },
   ),
-  'state-lost': planted(
-    on('c', () => ({ observed: { text: '[]', digest: 'd0' } })),
+  'state-lost': caseWithBug(
+    alterLookOn('c', () => ({ observed: { text: '[]', digest: 'd0' } })),
     ['c: observed: []', 'cluster: observed: changed from [1, 2]'],
     { data: 'state' },
   ),
-  'state-unreadable': planted(
-    on('c', () => ({ observed: { error: 'exit: timeout' } })),
+  'state-unreadable': caseWithBug(
+    alterLookOn('c', () => ({ observed: { error: 'exit: timeout' } })),
     ['c: observed: exit: timeout', 'cluster: observed: cannot be read'],
     { data: 'state' },
   ),
   // The nodes store different values, but the same number of them.
-  'state-differs': planted(
+  'state-differs': caseWithBug(
     {
-      ...everywhere((look, label) => stored(look, (values) => [...values, label === 'c' ? 9998 : 9999])),
+      ...alterAllLooks((look, label) => withStoredValues(look, (values) => [...values, label === 'c' ? 9998 : 9999])),
       act(cluster) {
         for (const value of [9998, 9999]) cluster.emit({ type: 'write', since: cluster.at, node: 'b', value, outcome: 'indeterminate' });
       },
@@ -243,7 +248,7 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
   ),
   'never-true': {
     history() {
-      const history = historyOf(plain, [on('c', () => ({ unmet: [{ name: 'drained', answer: 'false' }] }))]);
+      const history = historyOf(defaultModelConfig, [alterLookOn('c', () => ({ unmet: [{ name: 'drained', answer: 'false' }] }))]);
       const unsettled = history.clusters.map(({ repetition, events }) => ({
         repetition,
         events: events.map((event, index) =>
@@ -254,16 +259,16 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
     },
     red: ['c: "drained": not true'],
   },
-  'dead-node': planted(listsEveryNode, ['b: observed nodes: names dead node a', 'c: observed nodes: names dead node a'], {
+  'dead-node': caseWithBug(listsEveryNode, ['b: observed nodes: names dead node a', 'c: observed nodes: names dead node a'], {
     scenarios: ['kill'],
     data: 'state',
   }),
-  'calls-fail': planted(
+  'calls-fail': caseWithBug(
     { act: (cluster) => cluster.failWrites(3000, '(exit) no process') },
     ['b: writes: 15 failing', 'c: writes: 15 failing', 'cluster: writes: 30 failing'],
     { scenarios: ['rolling'], data: 'writes' },
   ),
-  'calls-keep-failing': planted(
+  'calls-keep-failing': caseWithBug(
     {
       act(cluster) {
         cluster.settle();
@@ -280,7 +285,7 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
           const pid = cluster.pid(label, 'Billing');
           const text = label === 'a' && cluster.events.some(({ type }) => type === 'setup') ? '5' : '0';
           const billing = processOf('Billing', { state: [{ field: 'total', text, digest: text }] });
-          return look.processes[pid] ? { ...look, ...running(look, { [pid]: billing }) } : look;
+          return look.processes[pid] ? { ...look, ...withProcesses(look, { [pid]: billing }) } : look;
         },
       }),
     red: ['b: Billing state: back at first state'],
@@ -301,5 +306,5 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
       }),
     red: ['c: Shop.add: has no effect'],
   },
-  crash: planted({ act: (cluster) => crash(cluster, 'c') }, ['c: Peers: crashes']),
+  crash: caseWithBug({ act: (cluster) => crash(cluster, 'c') }, ['c: Peers: crashes']),
 };

@@ -8,7 +8,7 @@ export const processOf = (module: string, more: Partial<Process> = {}): Process 
 
 const scenarios = ['cut', 'kill', 'rolling', 'freeze'] as const;
 
-export const designs = fc.record({
+export const modelConfigs = fc.record({
   nodes: fc.integer({ min: 3, max: 5 }),
   scenarios: fc.shuffledSubarray([...scenarios], { minLength: 1, maxLength: 3 }),
   registry: fc.constantFrom('global', 'horde', 'syn', 'swarm'),
@@ -18,9 +18,9 @@ export const designs = fc.record({
   /** Random numbers that decide which nodes miss a look, and the outcome of each write. */
   dice: fc.array(fc.nat(9), { minLength: 7, maxLength: 13 }),
 });
-export type Design = typeof designs extends fc.Arbitrary<infer T> ? T : never;
+export type ModelConfig = typeof modelConfigs extends fc.Arbitrary<infer T> ? T : never;
 
-export interface Plant {
+export interface PlantedBug {
   /** Runs once, after the fault. */
   readonly act?: (cluster: Cluster) => void;
   /** Alters each look after the fault. */
@@ -39,7 +39,7 @@ export class Cluster {
   up: Label[] = [];
   /** The nodes that run the singletons and hold the cluster-wide names: one for each side of a cut. */
   owners: Label[] = [];
-  plant: Plant = {};
+  plant: PlantedBug = {};
   at = 0;
   private readonly lives = new Map<Label, number>();
   private readonly last = new Map<Label, string>();
@@ -52,9 +52,9 @@ export class Cluster {
   private counter = 0;
 
   constructor(
-    readonly design: Design,
+    readonly design: ModelConfig,
     private readonly history: () => DrillHistory,
-    private readonly throughout: NonNullable<Plant['throughout']> = (look) => look,
+    private readonly throughout: NonNullable<PlantedBug['throughout']> = (look) => look,
   ) {}
 
   emit(event: { [Type in DrillEvent['type']]: Omit<Extract<DrillEvent, { type: Type }>, 'at'> }[DrillEvent['type']]): void {
@@ -194,7 +194,7 @@ export class Cluster {
     this.run(1);
   }
 
-  scenario(name: (typeof scenarios)[number], plant: Plant): void {
+  scenario(name: (typeof scenarios)[number], plant: PlantedBug): void {
     const [victim = ''] = this.owners;
     const rest = this.up.filter((node) => node !== victim);
     const [heir = ''] = rest;
@@ -236,7 +236,7 @@ export class Cluster {
 }
 
 /** Every node observes a list of all the nodes, whether or not they are up. */
-export const listsEveryNode: Plant = {
+export const listsEveryNode: PlantedBug = {
   throughout(look, _, { design }) {
     const entries = [...'abcde'].slice(0, design.nodes).map((label) => [label, { text: `:"${label}@127.0.0.1"`, digest: label }]);
     return look.observed ? { ...look, observed: { ...look.observed, nodes: Object.fromEntries(entries) } } : look;
@@ -244,7 +244,7 @@ export const listsEveryNode: Plant = {
 };
 
 /** Runs the configured scenarios on a new cluster for each entry of `plants`. */
-export function historyOf(design: Design, plants: readonly Plant[] = [{}]): DrillHistory {
+export function historyOf(design: ModelConfig, plants: readonly PlantedBug[] = [{}]): DrillHistory {
   const clusters: Timeline[] = [];
   const control: Cluster = new Cluster(design, () => history);
   const expression = (text: string, module: string) => ({ text, target: placeOf(module) });

@@ -15,7 +15,7 @@ export function shop(names: readonly string[], children: string, folder = ''): F
 }
 
 /** Returns `path:line` of the first line that contains `text` in a file of test/lab/drill. */
-export function at(name: string, text: string): string {
+export function locationOfText(name: string, text: string): string {
   const index = source(name)
     .split('\n')
     .findIndex((line) => line.includes(text));

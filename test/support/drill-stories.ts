@@ -25,10 +25,10 @@ export function look(at: number, looks: Readonly<Record<Label, Partial<Look>>>):
   return { at, type: 'look', since: at - 5, answered: [], changed };
 }
 
-export const leads = (label: Label): Partial<Look> => ({ names: [{ registry: 'role', name: 'leader', pid: label }] });
+export const leaderLook = (label: Label): Partial<Look> => ({ names: [{ registry: 'role', name: 'leader', pid: label }] });
 
 /** The look of a node whose own processes hold these names. */
-export function holding(label: Label, module: string, names: readonly string[]): Pick<Look, 'names' | 'processes'> {
+export function lookWithNames(label: Label, module: string, names: readonly string[]): Pick<Look, 'names' | 'processes'> {
   const holders = names.map((name): Holder => ({ registry: 'global', name, pid: `${label}/${name}` }));
   return { names: holders, processes: Object.fromEntries(holders.map(({ pid }) => [pid, { module }])) };
 }
@@ -110,7 +110,7 @@ export function twoLeaders(): Story {
   const events: DrillEvent[] = [
     scenario(0, 'clock'),
     ...boot('abcde'),
-    look(2000, { a: leads('a') }),
+    look(2000, { a: leaderLook('a') }),
     { at: 3000, type: 'clock', node: 'a', offsetMs: 3_600_000 },
     { at: 6000, type: 'clock', node: 'a', offsetMs: 0 },
     scenario(7000, 'freeze'),
@@ -119,7 +119,7 @@ export function twoLeaders(): Story {
     scenario(11_000, 'cut'),
     links(12_000, 'silent', 'ad', 'bce'),
     links(19_000, 'closed', 'ad', 'bce'),
-    look(19_200, { b: leads('b') }),
+    look(19_200, { b: leaderLook('b') }),
     look(20_400, {}),
     links(23_000, 'open'),
     look(23_600, { b: {} }),
@@ -141,8 +141,8 @@ export function twoLeaders(): Story {
 export function lostGames(): Story {
   const labels = [...'abcdefghi'];
   const games = (label: Label) => Array.from({ length: 50 }, (_, index) => `{:game, "${label}${index}"}`);
-  const names = labels.flatMap((label) => holding(label, 'Shop.Game', games(label)).names);
-  const seenFrom = (label: Label) => ({ ...holding(label, 'Shop.Game', games(label)), names });
+  const names = labels.flatMap((label) => lookWithNames(label, 'Shop.Game', games(label)).names);
+  const seenFrom = (label: Label) => ({ ...lookWithNames(label, 'Shop.Game', games(label)), names });
   const writes = Array.from({ length: 10_000 }, (_, value) => {
     const [since, label] = [4000 + Math.round(value * 1.6), labels[value % 9]!];
     const isCut = since >= 6000 && since < 15_000;
@@ -179,7 +179,7 @@ export function lostGames(): Story {
 }
 
 /** Mnesia stays split after the heal, the nodes read different stock, and two servers wait for each other. */
-export function staysSplit(): Story {
+export function mnesiaStaysSplit(): Story {
   const sees = (members: string, stock: string, more: Partial<Look> = {}): Partial<Look> => ({
     views: [{ kind: 'mnesia', name: 'running_db_nodes', members: [...members] }],
     ...(stock && { observed: { text: stock, digest: stock } }),

@@ -1,6 +1,6 @@
 /** A project with suggestions of many shapes (several hunks, tab stops, other files), to compare how editors and the CLI apply them. */
 
-export interface Shape {
+export interface EditShape {
   readonly file: string;
   /** The finding begins with this text. */
   readonly at: string;
@@ -30,7 +30,7 @@ const server = `defmodule Shop.Mirror do
 end
 `;
 
-const machine = (name: string, command: string): string => `defmodule Shop.${name} do
+const raMachineSource = (name: string, command: string): string => `defmodule Shop.${name} do
   @behaviour :ra_machine
 
   def init(_config), do: []
@@ -86,9 +86,9 @@ end`,
   end
 end
 `,
-  'lib/dice.ex': machine('Dice', 'roll'),
+  'lib/dice.ex': raMachineSource('Dice', 'roll'),
   'lib/game.ex': sender('Game', 'roll'),
-  'lib/lots.ex': machine('Lots', 'draw'),
+  'lib/lots.ex': raMachineSource('Lots', 'draw'),
   'lib/raffle.ex': `\uFEFF${sender('Raffle', 'draw')}`,
   'lib/journal.ex': 'defmodule Shop.Journal do\n  def start do\n    :ra_system.start_default()\n  end\nend\n',
   'rel/env.sh.eex': `export RELEASE_DISTRIBUTION=name\nif [ -n "$POD_IP" ]; then\n\texport RELEASE_COOKIE="pYSQXPnK7mk"\nfi\n`,
@@ -113,9 +113,9 @@ spec:
 `,
 };
 
-const passed = { at: ':rand.uniform', title: 'Pass the value in the command' };
+const passValueSuggestion = { at: ':rand.uniform', title: 'Pass the value in the command' };
 
-export const shapes: Readonly<Record<string, Shape>> = {
+export const shapes: Readonly<Record<string, EditShape>> = {
   'a first hunk that breaks a line, and a tab stop in a later one': {
     file: 'lib/peers.ex',
     at: 'Process.alive?',
@@ -140,8 +140,8 @@ export const shapes: Readonly<Record<string, Shape>> = {
     stops: ['previous_at'],
   },
   'no tab stop': { file: 'lib/events.ex', at: ':pg2', title: 'Use :pg' },
-  'a second file that is open': { ...passed, file: 'lib/dice.ex', alsoOpen: 'lib/game.ex', stops: ['random'] },
-  'a second file that is not open': { ...passed, file: 'lib/lots.ex' },
+  'a second file that is open': { ...passValueSuggestion, file: 'lib/dice.ex', alsoOpen: 'lib/game.ex', stops: ['random'] },
+  'a second file that is not open': { ...passValueSuggestion, file: 'lib/lots.ex' },
   'the end of another file, which has no final newline': { file: 'lib/journal.ex', at: ':ra_system', title: 'Set data_dir' },
   'one line of a shell script with tabs': { file: 'rel/env.sh.eex', at: 'pYSQ', title: 'Read the cookie' },
   YAML: { file: 'deploy/shop.yaml', at: '/app/bin/migrate', title: 'Start the node with exec' },

@@ -1,6 +1,6 @@
 /** Builds the cluster formation model of small in-memory projects. */
 import assert from 'node:assert/strict';
-import { noSources } from '../../core/analysis/sources/project-sources';
+import { emptySources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { onceFor } from '../../core/elixir/facts';
 import { buildProject } from '../../core/project/build';
@@ -14,7 +14,7 @@ const extract = await createExtractor();
 
 const projectOf = onceFor((files: Files) => {
   const all = Object.entries(files);
-  const sources = noSources(extract).with(new Map(all.filter(([path]) => isElixir(path))));
+  const sources = emptySources(extract).with(new Map(all.filter(([path]) => isElixir(path))));
   return buildProject({
     root: '/repository/backend',
     sources,
@@ -25,12 +25,12 @@ const projectOf = onceFor((files: Files) => {
 export const formationIn = (files: Files) => formationOf(projectOf(files));
 
 /** Matches messages about a value that is invalid by itself, and so needs no second location. */
-const standsAlone = /^The cookie starts with|is not allowed before the `@`|the (?:host|basename) is empty/;
+const singleLocationMessage = /^The cookie starts with|is not allowed before the `@`|the (?:host|basename) is empty/;
 
 /** Asserts that the contradiction is reported, with the second location that it conflicts with, if it needs one. */
 export function assertReported(files: Files, id: ContradictionId, label = ''): void {
   const all = formationIn(files).contradictions;
   const first = all.find((each) => each.id === id);
   assert.ok(first, `${label}: there is no contradiction`);
-  assert.ok(first.others.length > 0 || standsAlone.test(first.message), `${label}: there is no second place`);
+  assert.ok(first.others.length > 0 || singleLocationMessage.test(first.message), `${label}: there is no second place`);
 }

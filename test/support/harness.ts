@@ -1,25 +1,25 @@
 /** The generic checks that every rule and its examples must pass, so that a rule's author writes no test code. */
 
-import { noSources, type Sources } from '../../core/analysis/sources/project-sources';
+import { emptySources, type Sources } from '../../core/analysis/sources/project-sources';
 import type { Extract } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { hasTabStop } from '../../core/lint/edits/markers';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';
 import type { Case, Example, Page } from '../../core/lint/pages/page';
-import { createManifestPrefilter, createPrefilter, type Prefilter, speakingIn } from '../../core/lint/prefilter';
+import { applicableRulesIn, createManifestPrefilter, createPrefilter, type Prefilter } from '../../core/lint/prefilter';
 import type { Rule, Suggestion } from '../../core/lint/rule';
 import { buildProject } from '../../core/project/build';
 import { isManifest, isProjectFile, manifestFacts } from '../../core/project/manifests';
 import type { ProjectFacts } from '../../core/project/project';
 import type { Label } from '../../core/text/labels';
-import { applyEdits, conflict, contains, lineAt, lineStarts, positionAt, type Range, type TextEdit } from '../../core/text/positions';
+import { applyEdits, contains, editsConflict, lineAt, lineStarts, positionAt, type Range, type TextEdit } from '../../core/text/positions';
 import { marksIn, onFirstLine, withoutCarets } from './carets';
-import { copying } from './derived-data';
+import { cloningRecorder } from './derived-data';
 import { isElixir, nameOf } from './rule-cases';
-import { offerContextOf, outcomeOfFix, outcomeOfSuggestion, refusalText, resultsOfSuggestions } from './suggestions';
+import { outcomeOfFix, outcomeOfSuggestion, refusalText, resultsOfSuggestions, suggestionContextOf } from './suggestions';
 
 /** VS Code's code action menu truncates longer titles. */
-const longestTitle = 60;
+const maxTitleLength = 60;
 
 /**
  * Recomputes an example's `good` and `suggested` texts from the rule's current edits. Only the parts that the example already has are
@@ -36,7 +36,7 @@ export function editsOf(rule: Rule, example: Case, rules: readonly Rule[], extra
     ({ files }) => files,
   );
   return {
-    ...(example.good !== undefined && own.every(({ fix }) => fix) && !overlap(edits) && { good: applyEdits(bad, edits) }),
+    ...(example.good !== undefined && own.every(({ fix }) => fix) && !hasOverlap(edits) && { good: applyEdits(bad, edits) }),
     ...(example.suggested && { suggested: results }),
   };
 }
@@ -51,7 +51,8 @@ function suggestionsIn({ file }: Case, finding: LintFinding): readonly Suggestio
   return file.includes('docs/rules/') ? all.filter(isForUsers) : all;
 }
 
-const overlap = (edits: readonly TextEdit[]): boolean => edits.some((edit, i) => edits.slice(i + 1).some((other) => conflict(edit, other)));
+const hasOverlap = (edits: readonly TextEdit[]): boolean =>
+  edits.some((edit, i) => edits.slice(i + 1).some((other) => editsConflict(edit, other)));
 
 /**
  * Returns one message for each defect of the rule, its page or its cases. `rules` is the full rule set: a fix must not introduce a finding
@@ -76,7 +77,7 @@ export function defectsOf(
     return suggestions.length === 0 || suggestions.some(isForUsers);
   };
   return [
-    ...defectsOfWords(rule, page, cases),
+    ...defectsOfMetadata(rule, page, cases),
     ...((rule.hasSuggestions ?? false) === cases.some(showsSuggestion)
       ? []
       : ['`hasSuggestions` and an example with “Suggested” go together. Suggestions for the lab do not count.']),
@@ -84,16 +85,16 @@ export function defectsOf(
       const lintOnce = linter(example, alone, rule, extract);
       const place = JSON.stringify([example.path, example.project]);
       if (!typed.has(place)) typed.set(place, new Set());
-      const subject: Subject = {
+      const subject: ExampleUnderTest = {
         rule,
         example,
         isElixir: isElixir(example),
         isCandidate: (text) => alone[isElixir(example) ? 'prefilter' : 'manifestPrefilter'](text).length > 0,
-        lint: remembering(lintOnce),
+        lint: memoizeLint(lintOnce),
         lintOnce,
         stride,
         typed: typed.get(place) as Set<string>,
-        lintWithAll: remembering(linter(example, all, rule, extract)),
+        lintWithAll: memoizeLint(linter(example, all, rule, extract)),
         lintAmong: (others) => linter({ ...example, project: { ...example.project, ...others } }, all, rule, extract),
       };
       const checks = [defectsOfShape, defectsWhereReported, defectsWhereSilent, defectsOfFixes, defectsOfSuggestions, defectsOfPrefixes];
@@ -103,7 +104,7 @@ export function defectsOf(
   ];
 }
 
-interface Subject {
+interface ExampleUnderTest {
   readonly rule: Rule;
   readonly example: Case;
   /** False if the example is a manifest, such as a Dockerfile. */
@@ -122,13 +123,13 @@ interface Subject {
   lintAmong(others: Readonly<Record<string, string>>): Lint;
 }
 
-interface Linted extends LintResult {
+interface ExampleLintResult extends LintResult {
   readonly file: FileFacts;
   /** The findings of the rule under test. */
   readonly own: readonly LintFinding[];
 }
 
-type Lint = (text: string, candidates?: readonly Rule[]) => Linted;
+type Lint = (text: string, candidates?: readonly Rule[]) => ExampleLintResult;
 
 interface RuleSet {
   readonly rules: readonly Rule[];
@@ -141,8 +142,8 @@ function ruleSetOf(rules: readonly Rule[]): RuleSet {
 }
 
 /** Memoizes `lint` by text, since several checks lint the same one. */
-function remembering(lint: Lint): Lint {
-  const results = new Map<string, Linted>();
+function memoizeLint(lint: Lint): Lint {
+  const results = new Map<string, ExampleLintResult>();
   return (text, candidates) => {
     if (candidates) return lint(text, candidates);
     const result = results.get(text) ?? lint(text);
@@ -156,7 +157,7 @@ function linter(example: Example, { rules, prefilter, manifestPrefilter }: RuleS
   const { path } = example;
   const levelOf = (rule: Rule) => (rule.strict && rule !== subject ? 'off' : rule.severity);
   const texts = new Map(Object.entries(example.project ?? {}));
-  const others = noSources(extract, copying).with(new Map([...texts].filter(([name]) => /\.exs?$/.test(name))));
+  const others = emptySources(extract, cloningRecorder).with(new Map([...texts].filter(([name]) => /\.exs?$/.test(name))));
   const ownOf = (result: LintResult) => result.findings.filter((finding) => finding.rule === subject);
   if (!isElixir(example)) {
     return (text) => {
@@ -174,7 +175,7 @@ function linter(example: Example, { rules, prefilter, manifestPrefilter }: RuleS
     const result = lint(file, {
       rules,
       sources,
-      candidates: candidates ?? speakingIn(project, source, prefilter(text)),
+      candidates: candidates ?? applicableRulesIn(project, source, prefilter(text)),
       context: { rpcWrappers: [], ...(project && { project }) },
       levelOf,
       strict: true,
@@ -187,9 +188,9 @@ function projectOf(texts: ReadonlyMap<string, string>, sources: Sources): Projec
   return buildProject({ root: '', texts: new Map([...texts].filter(([path]) => isProjectFile(path))), sources });
 }
 
-function* defectsOfWords(rule: Rule, page: Page, cases: readonly Case[]): Iterable<string> {
+function* defectsOfMetadata(rule: Rule, page: Page, cases: readonly Case[]): Iterable<string> {
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(rule.id)) yield `The id \`${rule.id}\` is not words in lower case with dashes between.`;
-  if (`Fix all ${rule.id} findings`.length > longestTitle) yield 'The id is too long for the menu of code actions.';
+  if (`Fix all ${rule.id} findings`.length > maxTitleLength) yield 'The id is too long for the menu of code actions.';
   if (!/^[A-Z`:].*\.$/.test(rule.summary)) yield 'The summary is not a sentence with a full stop.';
   if (page.rationale === '') yield 'There is no rationale.';
   for (const url of page.references) if (!/^https:\/\/\S+$/.test(url)) yield `The reference \`${url}\` is not an https address.`;
@@ -210,7 +211,7 @@ function* defectsOfWords(rule: Rule, page: Page, cases: readonly Case[]): Iterab
   for (const part of parts) if (!/^[a-z0-9_]+$/.test(part)) yield `The trigger \`${part}\` is not a part of a word in lower case.`;
 }
 
-function* defectsOfShape({ example, isElixir, lint }: Subject): Iterable<string> {
+function* defectsOfShape({ example, isElixir, lint }: ExampleUnderTest): Iterable<string> {
   const { title, bad, good, path } = example;
   if (!isElixir && !isManifest(path)) yield `a project is not read from a file \`${path}\`.`;
   if (title.trim() === '') yield 'it has no title.';
@@ -224,17 +225,17 @@ function* defectsOfShape({ example, isElixir, lint }: Subject): Iterable<string>
 const crlf = (text: string) => text.replaceAll('\n', '\r\n');
 
 /** Checks that findings match the carets exactly, also with CRLF and after a line of emoji. Also checks their severity and wording. */
-function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<string> {
+function* defectsWhereReported({ rule, example, lint }: ExampleUnderTest): Iterable<string> {
   if (example.bad === undefined) return;
   const { bad } = example;
   if (marksIn(bad).length === 0) yield 'the wrong code has no carets under what is reported.';
   const variants = { '': bad, ' with CRLF': crlf(bad), ' after a line of emoji': `# 🦄 👩‍👩‍👧‍👦 é\n${bad}` };
   for (const [variant, text] of Object.entries(variants)) {
     const { own } = lint(text);
-    const expected = marksIn(text).map((mark) => placeOf(text, mark.range));
-    const actual = own.map((finding) => placeOf(text, onFirstLine(text, finding.range)));
+    const expected = marksIn(text).map((mark) => formatRange(text, mark.range));
+    const actual = own.map((finding) => formatRange(text, onFirstLine(text, finding.range)));
     if (expected.join('\n') !== actual.join('\n')) {
-      yield `the wrong code${variant} is not reported exactly at the carets.${listed('Carets', expected)}${listed('Reported', actual)}`;
+      yield `the wrong code${variant} is not reported exactly at the carets.${formatList('Carets', expected)}${formatList('Reported', actual)}`;
       break;
     }
   }
@@ -261,23 +262,23 @@ function* defectsOfLabels(labels: readonly Label[]): Iterable<string> {
   for (const [index, { title, caveat }] of labels.entries()) {
     if (!/^[A-Z].*[^.]$/.test(title)) yield `the title “${title}” is not a menu entry: a capital, no full stop.`;
     if (title.includes('`')) yield `the title “${title}” has backticks, which a menu shows as they are.`;
-    if (title.length > longestTitle)
-      yield `the title “${title}” has ${title.length} characters: say it in ${longestTitle}, and the rest in a \`caveat\`.`;
+    if (title.length > maxTitleLength)
+      yield `the title “${title}” has ${title.length} characters: say it in ${maxTitleLength}, and the rest in a \`caveat\`.`;
     if (labels.findIndex((other) => other.title === title) < index) yield `two edits of one finding have the title “${title}”.`;
     if (caveat && !/^[A-Z`].*\.$/.test(caveat)) yield `the caveat “${caveat}” is not a sentence with a full stop.`;
   }
 }
 
 /** Checks that the rule reports nothing in the good example, in heredocs and comments, or under a `netsplit:disable` directive. */
-function* defectsWhereSilent({ rule, example, isElixir, lint }: Subject): Iterable<string> {
+function* defectsWhereSilent({ rule, example, isElixir, lint }: ExampleUnderTest): Iterable<string> {
   if (example.good !== undefined) {
     for (const text of [example.good, crlf(example.good)]) {
       // Bypass the prefilter, which would skip many good examples before the rule runs.
       const { own, failures } = lint(text, rule.last ? undefined : [rule]);
       // A rule that throws also reports nothing, which must not count as a pass.
       for (const { rule: broken, error } of failures) yield `\`${broken.id}\` throws ${error} on the right code.`;
-      const reported = own.map((finding) => placeOf(text, finding.range));
-      if (reported.length > 0) yield `the right code is reported.${listed('Reported', reported)}`;
+      const reported = own.map((finding) => formatRange(text, finding.range));
+      if (reported.length > 0) yield `the right code is reported.${formatList('Reported', reported)}`;
     }
   }
   if (example.bad === undefined) return;
@@ -288,8 +289,8 @@ function* defectsWhereSilent({ rule, example, isElixir, lint }: Subject): Iterab
     'inside comments': bad.replace(/^/gm, '# '),
   };
   for (const [where, text] of Object.entries(silent)) {
-    const reported = lint(text, [rule]).own.map((finding) => placeOf(text, finding.range));
-    if (reported.length > 0) yield `the wrong code ${where} is reported.${listed('Reported', reported)}`;
+    const reported = lint(text, [rule]).own.map((finding) => formatRange(text, finding.range));
+    if (reported.length > 0) yield `the wrong code ${where} is reported.${formatList('Reported', reported)}`;
   }
 
   const before = lint(bad).own;
@@ -317,7 +318,7 @@ function disabledLineByLine(text: string, findings: readonly LintFinding[], rule
 }
 
 /** Checks that the fixes turn `bad` into `good`, and that each one yields code that parses, clears its finding and introduces no other. */
-function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterable<string> {
+function* defectsOfFixes({ rule, example, lint, lintWithAll }: ExampleUnderTest): Iterable<string> {
   if (example.bad === undefined) return;
   for (const lineBreaks of [(text: string) => text, crlf]) {
     const bad = lineBreaks(withoutCarets(example.bad));
@@ -326,20 +327,20 @@ function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterabl
     if (fixes.length > 0 && !rule.fixable) yield 'there is a fix, but the rule does not say `fixable`.';
 
     for (const fix of fixes) {
-      const outcome = outcomeOfFix(fix, offerContextOf(example, bad));
+      const outcome = outcomeOfFix(fix, suggestionContextOf(example, bad));
       if ('reason' in outcome) yield refusalText(outcome);
       const fixed = applyEdits(bad, fix.edits);
       const after = lintWithAll(fixed);
       if (after.file.broken) yield `after “${fix.title}” the text cannot be parsed:\n${fixed}`;
       if (after.own.length >= before.length) yield `“${fix.title}” does not clear its finding:\n${fixed}`;
-      const brought = more(countsOf(after.findings), countsOf(lintWithAll(bad).findings));
+      const brought = idsWithMoreFindings(countsOf(after.findings), countsOf(lintWithAll(bad).findings));
       if (brought.length > 0) yield `“${fix.title}” brings findings of ${brought.join(', ')}:\n${fixed}`;
     }
 
     if (example.good === undefined || !rule.fixable) continue;
     if (fixes.length < before.length) yield 'a finding has no fix: give the wrong and the right code a heading each.';
     const edits = fixes.flatMap((fix) => fix.edits);
-    if (overlap(edits)) {
+    if (hasOverlap(edits)) {
       yield 'the fixes overlap: give each an example.';
       continue;
     }
@@ -356,7 +357,7 @@ function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterabl
  * Checks that each suggestion passes the gate, clears its finding and introduces no unexpected one. The results for the first finding must
  * equal `suggested`.
  */
-function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: Subject): Iterable<string> {
+function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: ExampleUnderTest): Iterable<string> {
   if (example.bad === undefined) return;
   const { path } = example;
   for (const lineBreaks of [(text: string) => text, crlf]) {
@@ -364,7 +365,7 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
     const before = lint(bad).own;
     for (const [index, finding] of before.entries()) {
       const suggestions = suggestionsIn(example, finding);
-      const outcomes = suggestions.map((one) => outcomeOfSuggestion(one, { ...offerContextOf(example, bad), curing: [rule] }));
+      const outcomes = suggestions.map((one) => outcomeOfSuggestion(one, { ...suggestionContextOf(example, bad), targetFinding: [rule] }));
       const results = outcomes.filter((outcome) => 'files' in outcome);
       yield* outcomes.filter((outcome) => 'reason' in outcome).map(refusalText);
       if (results.length < outcomes.length) continue;
@@ -374,7 +375,7 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
         const { [path]: text = bad, ...others } = files;
         const after = (Object.keys(others).length > 0 ? lintAmong(others) : lintWithAll)(text);
         if (after.own.length >= before.length) yield `“${title}” does not clear its finding:\n${text}`;
-        const brought = more(countsOf(after.findings), countsOf(lintWithAll(bad).findings));
+        const brought = idsWithMoreFindings(countsOf(after.findings), countsOf(lintWithAll(bad).findings));
         const unexpected = brought.filter((id) => id !== example.remaining);
         if (unexpected.length > 0) yield `“${title}” brings findings of ${unexpected.join(', ')}:\n${text}`;
         // The last suggestion is the least complete, so it must leave the `remaining` finding.
@@ -409,12 +410,12 @@ function countsOf(findings: readonly LintFinding[]): ReadonlyMap<string, number>
   return counts;
 }
 
-function more(after: ReadonlyMap<string, number>, before: ReadonlyMap<string, number>): readonly string[] {
+function idsWithMoreFindings(after: ReadonlyMap<string, number>, before: ReadonlyMap<string, number>): readonly string[] {
   return [...after].flatMap(([id, count]) => (count > (before.get(id) ?? 0) ? [id] : []));
 }
 
 /** Lints prefixes of the example, as if half-typed. No rule may throw, and every range must lie within the text. */
-function* defectsOfPrefixes({ example, isCandidate, lintOnce, stride, typed }: Subject): Iterable<string> {
+function* defectsOfPrefixes({ example, isCandidate, lintOnce, stride, typed }: ExampleUnderTest): Iterable<string> {
   const { bad = '' } = example;
   for (let length = 0; length < bad.length; length += length < 400 ? 1 : 7) {
     // Cut an identifier only after its first or last letter: any cut in between just gives another identifier.
@@ -442,12 +443,12 @@ function* defectsOfPrefixes({ example, isCandidate, lintOnce, stride, typed }: S
 }
 
 /** Formats a range and its text, such as `3:5-3:14 :rpc.call`. */
-function placeOf(text: string, range: Range): string {
+function formatRange(text: string, range: Range): string {
   const starts = lineStarts(text);
   const [start, end] = [positionAt(starts, range.start), positionAt(starts, range.end)];
   return `${start.line}:${start.column}-${end.line}:${end.column} ${text.slice(range.start, range.end)}`;
 }
 
-function listed(title: string, lines: readonly string[]): string {
+function formatList(title: string, lines: readonly string[]): string {
   return `\n  ${title}: ${lines.length === 0 ? 'nothing' : lines.join('\n    ')}`;
 }

@@ -38,7 +38,7 @@ export function importsIn(file: string, text: string): readonly Import[] {
 }
 
 /** Returns the import cycles, as `a → b → a`. Type-only imports count. */
-export function circlesIn(files: Sources): readonly string[] {
+export function importCyclesIn(files: Sources): readonly string[] {
   const circles: string[] = [];
   const done = new Set<string>();
   const visit = (file: string, trail: readonly string[]): void => {

@@ -11,7 +11,7 @@ export function git(cwd: string, ...args: readonly string[]): string {
 }
 
 /** Writes the files, commits all that has changed and tags that. Returns the directory, by default a new repository. */
-export function release(tag: string, files: Files, directory?: string): string {
+export function commitAndTag(tag: string, files: Files, directory?: string): string {
   const top = writeProject(files, directory);
   for (const args of [['init'], ['add', '--all'], ['commit', '-m', tag], ['tag', tag]]) git(top, ...args);
   return top;

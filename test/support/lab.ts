@@ -33,7 +33,7 @@ export function writeProject(files: Files, root = temporaryDirectory()): string 
 }
 
 /** Each file and directory with its size and its time of modification. */
-export function stateOf(root: string): readonly string[] {
+export function directorySnapshot(root: string): readonly string[] {
   return readdirSync(root, { recursive: true, encoding: 'utf8' }).map((file) => {
     const { size, mtimeMs } = lstatSync(path.join(root, file));
     return `${file} ${size} ${mtimeMs}`;

@@ -33,15 +33,15 @@ export function shell(command: string, cwd: string, env: Env) {
   return { status, stdout, stderr };
 }
 
-export function succeeds(command: string, cwd: string, env: Env): string {
+export function assertSucceeds(command: string, cwd: string, env: Env): string {
   const { status, stdout, stderr } = shell(command, cwd, env);
   assert.equal(status, 0, stdout + stderr);
   return stdout;
 }
 
-export const inTerminal = (command: string, cwd: string, env: Env) => converse('script', ['-qec', command, '/dev/null'], cwd, env);
+export const inTerminal = (command: string, cwd: string, env: Env) => spawnInteractive('script', ['-qec', command, '/dev/null'], cwd, env);
 
-export function converse(program: string, args: readonly string[], cwd: string, env: Env) {
+export function spawnInteractive(program: string, args: readonly string[], cwd: string, env: Env) {
   const child = spawn(program, args, { cwd, env });
   let [seen, read] = ['', 0];
   child.stdout.setEncoding('utf8').on('data', (text) => (seen += text));

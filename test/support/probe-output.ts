@@ -3,9 +3,9 @@
 export const [a, b, c] = ['shop@10.0.0.1', 'shop@10.0.0.2', 'shop@10.0.0.3'] as const;
 
 /** Overrides, keyed by probe section. An object is merged into the healthy value, and `'timeout'` marks a section that timed out. */
-export type Parts = Record<string, unknown>;
+export type ProbeOverrides = Record<string, unknown>;
 
-export const frozen: Parts = Object.fromEntries(
+export const frozenNodeOverrides: ProbeOverrides = Object.fromEntries(
   ['distribution', 'epmd', 'settings', 'limits', 'load', 'processes', 'applications', 'clock', 'global', 'mnesia', 'ra', 'discovery'].map(
     (part) => [part, 'timeout'],
   ),
@@ -33,7 +33,10 @@ export const hosts = (nodes: readonly string[], retries = true) => ({
 let runs = 0;
 
 /** Returns the output of one probe run on the first of `nodes`. By default all nodes are connected. */
-export function probeOutput(nodes: Record<string, Parts>, { time = 1_000_000, otherCookieFor = [] as readonly string[] } = {}): string {
+export function probeOutput(
+  nodes: Record<string, ProbeOverrides>,
+  { time = 1_000_000, otherCookieFor = [] as readonly string[] } = {},
+): string {
   const names = Object.keys(nodes);
   const healthy = (node: string): Record<string, object> => ({
     distribution: {

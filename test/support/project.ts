@@ -1,5 +1,5 @@
 /** Builds project facts from files that a test has already parsed. */
-import { noSources } from '../../core/analysis/sources/project-sources';
+import { emptySources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { buildProject } from '../../core/project/build';
@@ -20,6 +20,6 @@ export function parsedProject({ root = '', texts = new Map(), facts }: Files): P
     const known = byPath.get(path);
     return known?.text === text ? known : extract(path, text);
   };
-  const sources = noSources(factsOf).with(new Map(facts.map(({ path, text }) => [path, text])));
+  const sources = emptySources(factsOf).with(new Map(facts.map(({ path, text }) => [path, text])));
   return buildProject({ root, texts, sources });
 }

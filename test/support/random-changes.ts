@@ -10,7 +10,7 @@ export function randomFrom(seed: number): Random {
   return (below) => (state = (state * 48_271) % 2_147_483_647) % below;
 }
 
-const functions = /^ {2}defp? (?:.*, do: .*\n|.* do\n[\s\S]*?^ {2}end\n)/gm;
+const functionDefinitionPattern = /^ {2}defp? (?:.*, do: .*\n|.* do\n[\s\S]*?^ {2}end\n)/gm;
 
 const configurations = [
   '{ "cluster": true }',
@@ -42,11 +42,11 @@ export function changingProject(root: string, original: Readonly<Record<string, 
     const match = oneOf([...text.matchAll(pattern)]);
     if (match) put(file, text.slice(0, match.index) + replacement(match[0]) + text.slice(match.index + match[0].length));
   };
-  const anyFunction = (): string => oneOf(oneOf(Object.values(original))?.match(functions) ?? []) ?? '';
+  const anyFunction = (): string => oneOf(oneOf(Object.values(original))?.match(functionDefinitionPattern) ?? []) ?? '';
   const changes: Readonly<Record<string, (file: string, text: string) => void>> = {
     'insert a comment': inText(/^/gm, () => '# Moves what follows.\n'),
     'delete a line': inText(/^.*\n/gm, () => ''),
-    'delete a function': inText(functions, () => ''),
+    'delete a function': inText(functionDefinitionPattern, () => ''),
     'add a function': inText(/^end\n/gm, (end) => anyFunction() + end),
     'rename a function': inText(/(?<=defp? )\w+/g, (name) => `${name}_too`),
     'rename a module': inText(/(?<=defmodule )[\w.]+/g, (name) => `Other.${name}`),

@@ -39,17 +39,17 @@ const insert = (at: number, newText: string): TextEdit => ({ range: { start: at,
 /** Whether the target is inside a `defmodule`. Many cases consist of bare functions. */
 const hasModule = ({ file, owner }: Target): boolean => textOf(file, owner.def.module.range).startsWith('defmodule');
 
-const atTop = (target: Target, code: string): TextEdit =>
+const insertAtModuleStart = (target: Target, code: string): TextEdit =>
   insert(hasModule(target) ? target.file.text.indexOf('\n', target.owner.def.module.nameRange.end) + 1 : 0, `  ${code}\n`);
 
-const atEnd = (target: Target, code: string): TextEdit =>
+const insertAtModuleEnd = (target: Target, code: string): TextEdit =>
   insert(hasModule(target) ? target.owner.def.module.range.end - 'end'.length : target.file.text.length, `\n  ${code}\n`);
 
 const isLiteral = (e: Expr): boolean =>
   [...descendants(e)].every(({ kind }) => /^(?:atom|alias|integer|float|string|charlist|list|tuple|pair|map)$/.test(kind));
 
 /** Returns an expression's source so that it can be moved: bare keyword lists get brackets, and aliases in literals are expanded. */
-function standalone(file: FileFacts, e: Expr): string {
+function movableSource(file: FileFacts, e: Expr): string {
   const aliases = isLiteral(e) ? [...descendants(e)].flatMap((part) => (part.kind === 'alias' && part.name !== '' ? [part] : [])) : [];
   const edits = aliases.map(({ range, name }) => ({
     range: { start: range.start - e.range.start, end: range.end - e.range.start },
@@ -63,11 +63,11 @@ function standalone(file: FileFacts, e: Expr): string {
  * Returns the code fragments for extracting the call into a function `step`. With `keepsLiterals`, literal arguments move into that
  * function instead of becoming parameters.
  */
-function extracted({ file, call }: Target, keepsLiterals: boolean) {
+function extractCall({ file, call }: Target, keepsLiterals: boolean) {
   const args = call.args.map((arg, at) => {
     const isPiped = call.piped && at === 0;
-    if (keepsLiterals && !isPiped && isLiteral(arg)) return { inside: standalone(file, arg) };
-    return { inside: `arg${at}`, parameter: `arg${at}`, given: isPiped ? undefined : standalone(file, arg) };
+    if (keepsLiterals && !isPiped && isLiteral(arg)) return { inside: movableSource(file, arg) };
+    return { inside: `arg${at}`, parameter: `arg${at}`, given: isPiped ? undefined : movableSource(file, arg) };
   });
   const inside = args.map((arg) => arg.inside);
   return {
@@ -81,26 +81,26 @@ function extracted({ file, call }: Target, keepsLiterals: boolean) {
   };
 }
 
-type Extracted = ReturnType<typeof extracted>;
+type ExtractedCall = ReturnType<typeof extractCall>;
 
-const inPrivate =
-  (keepsLiterals: boolean, define: (made: Extracted) => string): Rewrite =>
+const moveToPrivateFunction =
+  (keepsLiterals: boolean, define: (made: ExtractedCall) => string): Rewrite =>
   (target) => {
-    const made = extracted(target, keepsLiterals);
-    return { edits: [made.callAs('step'), atEnd(target, define(made))] };
+    const made = extractCall(target, keepsLiterals);
+    return { edits: [made.callAs('step'), insertAtModuleEnd(target, define(made))] };
   };
 
 const moduleOf = (name: string, code: string) => ({
   [`lib/extra/${name.toLowerCase()}.ex`]: `defmodule Extra.${name} do\n  ${code}\nend\n`,
 });
 
-const inOtherModule =
+const moveToOtherModule =
   (keepsLiterals: boolean, name: string, directive?: string): Rewrite =>
   (target) => {
-    const { callAs, head, body } = extracted(target, keepsLiterals);
+    const { callAs, head, body } = extractCall(target, keepsLiterals);
     const front = name.includes('Front') ? moduleOf('Front', `defdelegate ${head}, to: Extra.Steps`) : {};
     return {
-      edits: [...(directive ? [atTop(target, directive)] : []), callAs(name)],
+      edits: [...(directive ? [insertAtModuleStart(target, directive)] : []), callAs(name)],
       added: { ...moduleOf('Steps', `def ${head}, do: ${body}`), ...front },
     };
   };
@@ -108,14 +108,18 @@ const inOtherModule =
 /** Returns the call's literal arguments, such as a table name, a timeout or options. */
 const literalsOf = ({ call }: Target): readonly Expr[] => call.args.filter((arg, at) => !(call.piped && at === 0) && isLiteral(arg));
 
-const inAttribute =
+const moveToAttribute =
   (which: number, define: (value: string) => string): Rewrite =>
   (target) => {
     const value = literalsOf(target).at(which);
-    return value && { edits: [atTop(target, define(standalone(target.file, value))), { range: value.range, newText: '@given' }] };
+    return (
+      value && {
+        edits: [insertAtModuleStart(target, define(movableSource(target.file, value))), { range: value.range, newText: '@given' }],
+      }
+    );
   };
 
-const asDefault =
+const moveToDefaultArgument =
   (which: number): Rewrite =>
   (target) => {
     const { file, call, owner } = target;
@@ -124,7 +128,7 @@ const asDefault =
     const isTaken = def.module.functions.some((other) => other !== def && other.name === def.name);
     const isCallback = def.callback !== undefined || /^(?:handle_|init$|start$|mount$)/.test(def.name) || file.text.includes('@impl');
     if (!value || def.clauses.length > 1 || owner.defaults.size > 0 || isTaken || isCallback) return undefined;
-    const parameter = `given \\\\ ${standalone(file, value)}`;
+    const parameter = `given \\\\ ${movableSource(file, value)}`;
     const [last, hasParentheses] = [clause.patterns.at(-1), file.text[nameRange.end] === '('];
     const head = last
       ? insert(last.range.end, `, ${parameter}`)
@@ -133,14 +137,14 @@ const asDefault =
   };
 
 /** Moves a literal argument into the GenServer state: `init/1` stores it, and the callback reads it. */
-const inState =
+const moveToState =
   (stored: (value: string) => string, read: (state: string) => string): Rewrite =>
   (target) => {
     const { file, owner } = target;
     const last = /^handle_(?:call|cast|info|continue)$/.test(owner.def.name) ? owner.clause.patterns.at(-1) : undefined;
     const [value, state] = [literalsOf(target).at(-1), last?.kind === 'match' ? last.value : last];
     if (!value || state?.kind !== 'variable' || state.name === 'socket') return undefined;
-    const field = stored(standalone(file, value));
+    const field = stored(movableSource(file, value));
     const init = owner.def.module.functions.find(({ name }) => name === 'init');
     const initial = init?.clauses
       .flatMap(({ clause }) => resultsOf(clause.body))
@@ -149,7 +153,7 @@ const inState =
       if (e?.kind === 'map' && !e.struct && !e.base)
         return insert(e.range.start + '%{'.length, `given: ${field}${e.pairs.length > 0 ? ', ' : ''}`);
       return e?.kind === 'variable' ? { range: e.range, newText: `Map.put(${e.name}, :given, ${field})` } : undefined;
-    }) ?? [atEnd(target, `def init(_), do: {:ok, %{given: ${field}}}`)];
+    }) ?? [insertAtModuleEnd(target, `def init(_), do: {:ok, %{given: ${field}}}`)];
     if (!stores.every((edit) => edit !== undefined)) return undefined;
     const name = state.name.startsWith('_') ? 'state' : state.name;
     return { edits: [...stores, { range: state.range, newText: name }, { range: value.range, newText: read(name) }] };
@@ -165,32 +169,32 @@ const withStatement =
 
 const withFunction =
   (code: string): Rewrite =>
-  (target) => ({ edits: [atEnd(target, code)] });
+  (target) => ({ edits: [insertAtModuleEnd(target, code)] });
 
 export const rewrites = {
   'the call in a private function': [
-    inPrivate(true, ({ head, body }) => `defp ${head}, do: ${body}`),
-    inPrivate(false, ({ head, piped }) => `defp ${head} do\n${piped}\nend`),
-    inPrivate(true, ({ head, body }) => `defp ${head} do\nresult = ${body}\nLogger.debug(inspect(result))\nresult\nend`),
+    moveToPrivateFunction(true, ({ head, body }) => `defp ${head}, do: ${body}`),
+    moveToPrivateFunction(false, ({ head, piped }) => `defp ${head} do\n${piped}\nend`),
+    moveToPrivateFunction(true, ({ head, body }) => `defp ${head} do\nresult = ${body}\nLogger.debug(inspect(result))\nresult\nend`),
   ],
   'the call in a function of another module': [
-    inOtherModule(true, 'Extra.Steps.step'),
-    inOtherModule(false, 'Steps.step', 'alias Extra.Steps'),
-    inOtherModule(true, 'Extra.Front.step'),
-    inOtherModule(true, 'step', 'import Extra.Steps'),
+    moveToOtherModule(true, 'Extra.Steps.step'),
+    moveToOtherModule(false, 'Steps.step', 'alias Extra.Steps'),
+    moveToOtherModule(true, 'Extra.Front.step'),
+    moveToOtherModule(true, 'step', 'import Extra.Steps'),
   ],
   'the value in a module attribute': [
-    inAttribute(-1, (value) => `@given ${value}`),
-    inAttribute(0, (value) => `@base ${value}\n  @given @base`),
+    moveToAttribute(-1, (value) => `@given ${value}`),
+    moveToAttribute(0, (value) => `@base ${value}\n  @given @base`),
   ],
-  'the value as a default argument': [asDefault(-1), asDefault(0)],
+  'the value as a default argument': [moveToDefaultArgument(-1), moveToDefaultArgument(0)],
   'the value in a field of the state': [
-    inState(String, (state) => `${state}.given`),
-    inState(
+    moveToState(String, (state) => `${state}.given`),
+    moveToState(
       (value) => `%{inner: ${value}}`,
       (state) => `${state}.given.inner`,
     ),
-    inState(String, (state) => `Map.fetch!(${state}, :given)`),
+    moveToState(String, (state) => `Map.fetch!(${state}, :given)`),
   ],
   'an unrelated query, log line or variable': [
     withFunction('def notes, do: Extra.Repo.all(Extra.Note)'),

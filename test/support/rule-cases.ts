@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { Case, Example } from '../../core/lint/pages/page';
-import { defaultPath, readCases, readPage, sentences } from '../../core/lint/pages/read';
-import { fenced } from '../../core/text/markdown';
+import { caseSentences, defaultPath, readCases, readPage } from '../../core/lint/pages/read';
+import { fencedCodeLines } from '../../core/text/markdown';
 import { withLineFeeds } from '../../core/text/markdown-blocks';
 import { applyEdits } from '../../core/text/positions';
 
@@ -36,12 +36,12 @@ export function withEdits(source: string, cases: readonly Case[], editsOf: (one:
 function block(label: string, text: string, path = defaultPath): string {
   const extension = /\.(\w+)$/.exec(path)?.[1] ?? '';
   const language = /^(?:exs?|lock)$/.test(extension) ? 'elixir' : (/^(?:yaml|toml|sh)$/.exec(extension.replace('yml', 'yaml'))?.[0] ?? '');
-  return `${label}:\n\n${fenced(language, text).join('\n').trimEnd()}`;
+  return `${label}:\n\n${fencedCodeLines(language, text).join('\n').trimEnd()}`;
 }
 
 /** Formats the results of suggestions as "Suggested", "Or" and "And" blocks. */
 function suggestedBlocks(suggested: NonNullable<Example['suggested']>, own: string): string {
-  if (suggested.length === 0) return sentences.noSuggestion;
+  if (suggested.length === 0) return caseSentences.noSuggestion;
   return suggested
     .flatMap((files, index) =>
       Object.entries(files).map(([path, text], at, all) => {

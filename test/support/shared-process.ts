@@ -16,7 +16,7 @@ import { pathToFileURL } from 'node:url';
 const folder = process.env.NETSPLIT_TEST_QUEUE ?? '';
 const { files, timeout }: { files: string[]; timeout: number } = JSON.parse(readFileSync(path.join(folder, 'files.json'), 'utf8'));
 
-function take(place: string): boolean {
+function tryClaim(place: string): boolean {
   try {
     mkdirSync(place);
     return true;
@@ -28,7 +28,7 @@ function take(place: string): boolean {
 
 for (const [index, bundle] of files.entries()) {
   const place = path.join(folder, String(index));
-  if (!take(place)) continue;
+  if (!tryClaim(place)) continue;
   const name = bundle.replace(/^out.(.*)\.mjs$/, '$1.ts');
   await describe(name, { timeout }, async () => void (await import(pathToFileURL(bundle).href)));
   writeFileSync(path.join(place, 'done'), '');

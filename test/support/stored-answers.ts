@@ -1,5 +1,5 @@
 /** Reads back the answers that a knowledge base holds. */
-import { embeddedIn, sectionsOf } from '../../design/shared/learnings';
+import { readEmbeddedData, sectionsOf } from '../../design/shared/learnings';
 
 /** The answers embedded in a decision's section. They are not validated here. */
 export interface StoredAnswers {
@@ -9,5 +9,5 @@ export interface StoredAnswers {
 
 /** Returns the answers embedded in Netsplit's generated sections, including damaged ones, in source order. */
 export function storedAnswers(text: string): readonly StoredAnswers[] {
-  return sectionsOf(text).flatMap(({ id, content }) => embeddedIn(content, 'answers').map((answers) => ({ id, answers })));
+  return sectionsOf(text).flatMap(({ id, content }) => readEmbeddedData(content, 'answers').map((answers) => ({ id, answers })));
 }

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { writeMixArchive } from '../../scripts/bundling/mix';
 import { temporaryDirectory, writeProject } from './lab';
-import { type Env, inTerminal, packageIn, succeeds } from './mix-package';
+import { assertSucceeds, type Env, inTerminal, packageIn } from './mix-package';
 
 /**
  * Runs each command, makes each edit, and compares each output with the page. A command must fail exactly where the page shows a finding.
@@ -15,7 +15,7 @@ export async function followTutorial(env: Env, replaces: (command: string, cwd: 
   let cwd = path.join(temporaryDirectory(), 'clone');
   cpSync('examples/gifts', path.join(cwd, 'examples/gifts'), { recursive: true });
   assert.equal(writeMixArchive(packageIn(cwd), path.join(cwd, 'netsplit.ez'), env), undefined);
-  succeeds('mix archive.install --force netsplit.ez', cwd, env);
+  assertSucceeds('mix archive.install --force netsplit.ez', cwd, env);
 
   const ran: string[] = [];
   const page = readFileSync('docs/tutorial.md', 'utf8');

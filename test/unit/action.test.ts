@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { annotationsOf } from '../../cli/src/action/annotations';
-import type { Result } from '../../cli/src/action/execute';
+import type { CommandResult } from '../../cli/src/action/execute';
 import { type CommandName, readInputs } from '../../cli/src/action/inputs';
 import { summaryOf } from '../../cli/src/action/summary';
 import { splitWords } from '../../cli/src/action/words';
-import { defaults, type Texts } from '../action/definition';
+import { defaults, type StringMap } from '../action/definition';
 
 test('arguments are quoted as in a shell, and nothing is expanded', () => {
   assert.deepEqual(splitWords(` --call='A.b("c d")' \\\n ''\n"\\"\\n" a\\ b $HOME *;`), [
@@ -20,7 +20,7 @@ test('arguments are quoted as in a shell, and nothing is expanded', () => {
 });
 
 test('an invalid action input throws an error that explains the problem', () => {
-  const cases: readonly (readonly [Texts, RegExp])[] = [
+  const cases: readonly (readonly [StringMap, RegExp])[] = [
     [{ race: 'yes' }, /`race`: it must be one of true, false; got `yes`/],
     [{ cache: 'on' }, /`cache`/],
     [{ check: 'False' }, /Nothing to run/],
@@ -33,7 +33,7 @@ test('an invalid action input throws an error that explains the problem', () => 
   for (const [given, message] of cases) assert.throws(() => readInputs((name) => given[name] ?? defaults[name]!), message);
 });
 
-const resultOf = (name: CommandName, text: string): Result => ({
+const resultOf = (name: CommandName, text: string): CommandResult => ({
   command: { name, args: [], env: {}, since: undefined, shard: '', category: '' },
   status: 1,
   problem: '',

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { directory, elapsed, mix, write } from '../cli/netsplit';
+import { directory, elapsedSource, mix, write } from '../cli/netsplit';
 import { check } from '../support/cached-runs';
-import { clearing, files, inTransaction } from '../support/cross-file';
+import { cacheClearingSource, files, inTransaction } from '../support/cross-file';
 import { changingProject, randomFrom } from '../support/random-changes';
 
 function filesOf(folder: string): Record<string, string> {
@@ -19,7 +19,7 @@ const macro = (quoted: string): string =>
 const shop = {
   ...files,
   'lib/base.ex': macro('def expire(id), do: Cachex.del(:prices, id)'),
-  'lib/prices.ex': clearing,
+  'lib/prices.ex': cacheClearingSource,
   'lib/updates.ex': inTransaction,
   'lib/items.ex': inTransaction
     .replace(/defmodule \S+ do/, 'defmodule Shop.Items do\n  use Shop.Base')
@@ -56,7 +56,7 @@ for (const [name, original, rounds] of [
  * Warms the cache and returns a function that changes files and checks again.
  * That function returns whether lib/updates.ex was linted again, and whether `told-before-commit` was reported.
  */
-async function editing(t: TestContext, texts: Record<string, string>) {
+async function cachedProjectEditor(t: TestContext, texts: Record<string, string>) {
   const [cwd, home] = [directory(t, { 'mix.exs': mix, ...texts }), directory(t, {})];
   await check({ cwd, home });
   return async (changed: Record<string, string>) => {
@@ -69,8 +69,8 @@ async function editing(t: TestContext, texts: Record<string, string>) {
 
 test('a cached file is linted again only if code that it depends on has changed', async (t) => {
   // A second clause keeps the function from being a wrapper: a finding at a wrapper depends on the wrapper's whole file.
-  const clauses = clearing.replace('def changed', 'def changed(nil), do: :ok\n  def changed');
-  const after = await editing(t, { 'lib/prices.ex': clauses, 'lib/updates.ex': inTransaction });
+  const clauses = cacheClearingSource.replace('def changed', 'def changed(nil), do: :ok\n  def changed');
+  const after = await cachedProjectEditor(t, { 'lib/prices.ex': clauses, 'lib/updates.ex': inTransaction });
   const more = `${clauses}defmodule Shop.Taxes do\n  def rate, do: 1\nend\n`;
   assert.deepEqual(await after({}), [false, true]);
   assert.deepEqual(await after({ 'lib/other.ex': 'defmodule Shop.Other do\n  def f, do: 1\nend\n' }), [false, true]);
@@ -78,11 +78,15 @@ test('a cached file is linted again only if code that it depends on has changed'
   assert.deepEqual(await after({ 'lib/prices.ex': more.replace('do: 1', 'do: Enum.sum([])') }), [false, true]);
   // The finding points to a place that has moved.
   assert.deepEqual(await after({ 'lib/prices.ex': `# Prices.\n${more}` }), [true, true]);
-  assert.equal((await after({ 'lib/prices.ex': clearing.replace('del', 'get') }))[1], false);
+  assert.equal((await after({ 'lib/prices.ex': cacheClearingSource.replace('del', 'get') }))[1], false);
 });
 
 test('editing a macro invalidates the cache only if the injected code changes', async (t) => {
-  const after = await editing(t, { 'lib/base.ex': macro('import Enum'), 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
+  const after = await cachedProjectEditor(t, {
+    'lib/base.ex': macro('import Enum'),
+    'lib/prices.ex': cacheClearingSource,
+    'lib/updates.ex': inTransaction,
+  });
   assert.deepEqual(await after({ 'lib/base.ex': `# Shared.\n${macro('import Enum')}` }), [false, true]);
   assert.equal((await after({ 'lib/base.ex': macro('alias Shop.Cachex') }))[1], false);
   assert.deepEqual(await after({ 'lib/base.ex': macro('import Enum') }), [true, true]);
@@ -114,7 +118,7 @@ end`,
 test('a run over more projects than the cache limit evicts none of them', async (t) => {
   const projects = Array.from({ length: 34 }, (_, at) => [
     [`app${at}/mix.exs`, mix],
-    [`app${at}/lib/a.ex`, elapsed],
+    [`app${at}/lib/a.ex`, elapsedSource],
   ]);
   const run = { cwd: directory(t, Object.fromEntries(projects.flat())), home: directory(t, {}), suggesting: false };
   assert.ok((await check(run)).linted.includes('lib/a.ex'));

@@ -31,7 +31,7 @@ const detector = (extra: string) => `
   def handle_cast({:heartbeat, peer}, seen), do: {:noreply, Map.put(seen, peer, %{at: ${now}})}
   def handle_info(:sweep, seen), do: {:noreply, Map.reject(seen, fn {_, entry} -> ${now} - entry.at > 5 end)}
   ${extra}`;
-const reporting = (call: string) => detector(`def handle_info({:report, x}, seen) do\n${call}\n{:noreply, seen}\nend`);
+const detectorThatCalls = (call: string) => detector(`def handle_info({:report, x}, seen) do\n${call}\n{:noreply, seen}\nend`);
 const getter = detector('def handle_call(:all, _, seen), do: {:reply, seen, seen}\ndef all, do: GenServer.call(__MODULE__, :all)');
 
 const pause = `
@@ -60,13 +60,13 @@ const history = (body: string) => `
   def since(seconds), do: :ets.select(:samples, [{{:"$1", :"$2"}, [{:>, :"$1", ${now} - seconds}], [${body}]}])`;
 
 const cases: readonly (readonly [title: string, severities: readonly string[], module: string, code: string, caller?: string])[] = [
-  ['passed to another module', ['info'], 'Peers', reporting('Crypto.sign(x, seen)')],
-  ['passed to apply', ['info'], 'Peers', reporting('apply(x, :keep, [seen])')],
-  ['passed to a function value', ['info'], 'Peers', reporting('x.(seen)')],
-  ['passed to a dynamic module', ['info'], 'Peers', reporting('x.keep(seen)')],
-  ['sent to another process', ['info'], 'Peers', reporting('send(x, {:seen, seen})')],
-  ['only logged', ['warning'], 'Peers', reporting('Logger.debug(inspect(seen))')],
-  ['only the keys are passed on', ['warning'], 'Peers', reporting('Ring.keep(Map.keys(seen))')],
+  ['passed to another module', ['info'], 'Peers', detectorThatCalls('Crypto.sign(x, seen)')],
+  ['passed to apply', ['info'], 'Peers', detectorThatCalls('apply(x, :keep, [seen])')],
+  ['passed to a function value', ['info'], 'Peers', detectorThatCalls('x.(seen)')],
+  ['passed to a dynamic module', ['info'], 'Peers', detectorThatCalls('x.keep(seen)')],
+  ['sent to another process', ['info'], 'Peers', detectorThatCalls('send(x, {:seen, seen})')],
+  ['only logged', ['warning'], 'Peers', detectorThatCalls('Logger.debug(inspect(seen))')],
+  ['only the keys are passed on', ['warning'], 'Peers', detectorThatCalls('Ring.keep(Map.keys(seen))')],
   ['in a reply that another module asks for', ['info'], 'Peers', getter, 'Peers.all()'],
   ['in a reply that another module asks for directly', ['info'], 'Peers', getter, 'GenServer.call(Peers, :all)'],
   ['in a reply that nothing asks for', ['warning'], 'Peers', getter, 'Peers.beat(x)'],
@@ -126,15 +126,19 @@ test('a timestamp that a public function returns gets no suggestion', () => {
 
 test('a field of the same name in a published record neither hides the finding nor is edited', () => {
   const event = `Events.publish(%{at: ${now}})`;
-  const { severities, results } = check('Peers', reporting(event));
+  const { severities, results } = check('Peers', detectorThatCalls(event));
   assert.deepEqual(severities, ['warning']);
   assert.deepEqual(results, []);
 });
 
-const valid = `def valid?(lease), do: ${now} < lease.expiry`;
+const leaseValidityCheck = `def valid?(lease), do: ${now} < lease.expiry`;
 
 test('a lease that the caller only passes back counts as local: a warning, with a suggestion', () => {
-  const { severities, results } = check('Lease', `def grant(ttl), do: %{expiry: ${now} + ttl}\n${valid}`, 'Lease.valid?(Lease.grant(x))');
+  const { severities, results } = check(
+    'Lease',
+    `def grant(ttl), do: %{expiry: ${now} + ttl}\n${leaseValidityCheck}`,
+    'Lease.valid?(Lease.grant(x))',
+  );
   assert.deepEqual(severities, ['warning']);
   assert.doesNotMatch(results[0] ?? 'os_time', /os_time/);
 });
@@ -146,13 +150,13 @@ for (const [title, code] of Object.entries({
   'signed, and checked twice': `def grant, do: Crypto.sign(%{expiry: ${now} + 5})\ndef over?(lease), do: ${now} >= lease.expiry`,
 })) {
   test(`a lease counts as shared (info, no suggestion) when ${title}`, () => {
-    const { severities, results } = check('Lease', `${code}\n${valid}`);
+    const { severities, results } = check('Lease', `${code}\n${leaseValidityCheck}`);
     assert.deepEqual(severities, ['info']);
     assert.deepEqual(results, []);
   });
 }
 
-const quotes = (extra: string) => `
+const dateTimeCache = (extra: string) => `
   def put(key) do
     :ets.insert(:quotes, {key, %{ends: DateTime.add(DateTime.utc_now(), 60)}})
   end
@@ -162,7 +166,7 @@ const quotes = (extra: string) => `
     row
   end
   ${extra}`;
-const rows = (extra: string) => `
+const timestampCache = (extra: string) => `
   def put(key), do: :ets.insert(:rows, {key, ${now} + 60})
   def fresh?(key) do
     [{_, ends}] = :ets.lookup(:rows, key)
@@ -172,23 +176,29 @@ const rows = (extra: string) => `
 const sweep = (table: string, spec: string) => `def sweep, do: :ets.select_delete(${table}, ${spec})`;
 
 test('a timestamp whose uses are all traced gets a suggestion that replaces the wall clock', () => {
-  for (const code of [quotes(''), rows(''), rows(sweep(':rows', `[{{:_, :"$1"}, [{:<, :"$1", ${now}}], [true]}]`))])
+  for (const code of [
+    dateTimeCache(''),
+    timestampCache(''),
+    timestampCache(sweep(':rows', `[{{:_, :"$1"}, [{:<, :"$1", ${now}}], [true]}]`)),
+  ])
     assert.doesNotMatch(check('Prices', code).results[0] ?? 'os_time', /os_time|utc_now/, code);
 });
 
 const otherUses: Readonly<Record<string, readonly [code: string, caller?: string]>> = {
-  'map_get in a guard': [quotes(sweep(':quotes', '[{{:_, :"$1"}, [{:<, {:map_get, :ends, :"$1"}, DateTime.utc_now()}], [true]}]'))],
-  'arithmetic in a guard': [rows(sweep(':rows', `[{{:_, :"$1"}, [{:>, {:-, ${now}, :"$1"}, 0}], [true]}]`))],
-  'element in a guard': [rows(sweep(':rows', `[{:"$1", [{:<, {:element, 2, :"$1"}, ${now}}], [true]}]`))],
-  'a constant in a guard': [rows(sweep(':rows', `[{{:_, :"$1"}, [{:<, :"$1", {:const, ${now}}}], [true]}]`))],
-  'a specification from elsewhere': [quotes(sweep(':quotes', 'Specs.expired()'))],
-  update_element: [rows(`def touch(key), do: :ets.update_element(:rows, key, {2, ${now} + 60})`)],
-  'a part of the date': [quotes('def late?(key), do: row(key).ends.hour > 20')],
-  'a struct pattern': [quotes('def set?(key) do\ncase row(key).ends do\n%DateTime{} -> true\n_ -> false\nend\nend')],
-  'a sorter': [quotes('def oldest(keys), do: Enum.min_by(keys, &row(&1).ends, DateTime)')],
-  'a message to another server': [quotes('def tell(key), do: send(Audit, {:ends, row(key).ends})')],
-  'a lazy default': [quotes('def add(key, row), do: :ets.insert(:quotes, {key, Map.put_new_lazy(row, :ends, &DateTime.utc_now/0)})')],
-  'a table that is handed out': [rows('def table, do: :rows'), ':ets.lookup(Prices.table(), x)'],
+  'map_get in a guard': [dateTimeCache(sweep(':quotes', '[{{:_, :"$1"}, [{:<, {:map_get, :ends, :"$1"}, DateTime.utc_now()}], [true]}]'))],
+  'arithmetic in a guard': [timestampCache(sweep(':rows', `[{{:_, :"$1"}, [{:>, {:-, ${now}, :"$1"}, 0}], [true]}]`))],
+  'element in a guard': [timestampCache(sweep(':rows', `[{:"$1", [{:<, {:element, 2, :"$1"}, ${now}}], [true]}]`))],
+  'a constant in a guard': [timestampCache(sweep(':rows', `[{{:_, :"$1"}, [{:<, :"$1", {:const, ${now}}}], [true]}]`))],
+  'a specification from elsewhere': [dateTimeCache(sweep(':quotes', 'Specs.expired()'))],
+  update_element: [timestampCache(`def touch(key), do: :ets.update_element(:rows, key, {2, ${now} + 60})`)],
+  'a part of the date': [dateTimeCache('def late?(key), do: row(key).ends.hour > 20')],
+  'a struct pattern': [dateTimeCache('def set?(key) do\ncase row(key).ends do\n%DateTime{} -> true\n_ -> false\nend\nend')],
+  'a sorter': [dateTimeCache('def oldest(keys), do: Enum.min_by(keys, &row(&1).ends, DateTime)')],
+  'a message to another server': [dateTimeCache('def tell(key), do: send(Audit, {:ends, row(key).ends})')],
+  'a lazy default': [
+    dateTimeCache('def add(key, row), do: :ets.insert(:quotes, {key, Map.put_new_lazy(row, :ends, &DateTime.utc_now/0)})'),
+  ],
+  'a table that is handed out': [timestampCache('def table, do: :rows'), ':ets.lookup(Prices.table(), x)'],
   'a map that callers build': [`def poll(job), do: if(${now} - job.at > 60, do: %{job | at: ${now}})`],
 };
 

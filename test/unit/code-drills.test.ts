@@ -18,7 +18,7 @@ const extract = await createExtractor();
 const shop = { app: 'shop', dependencies: [], files: new Map() };
 const path = 'test/netsplit/seat_holds.drill.exs';
 
-const drilled = (Object.keys(recipes) as OptionId[]).flatMap((option) =>
+const recipesWithDrill = (Object.keys(recipes) as OptionId[]).flatMap((option) =>
   Object.entries(recipes[option]).flatMap(([kind, recipe]) => {
     const template = typeof recipe === 'string' ? undefined : recipe.pieces.find(([file]) => file === drillPath)?.[1];
     return template === undefined ? [] : [{ option, kind, template }];
@@ -28,12 +28,12 @@ const drilled = (Object.keys(recipes) as OptionId[]).flatMap((option) =>
 test('every drill template belongs to a recipe', () => {
   const files = readdirSync('design/code', { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.drill.exs'));
   assert.ok(files.length > 15);
-  const unused = files.filter((file) => !drilled.some(({ template }) => template === readFileSync(`design/code/${file}`, 'utf8')));
+  const unused = files.filter((file) => !recipesWithDrill.some(({ template }) => template === readFileSync(`design/code/${file}`, 'utf8')));
   assert.deepEqual(unused, []);
 });
 
 test('each generated drill file parses, has a check and a "Not promised" note, and calls only generated functions that exist', () => {
-  for (const { option, kind } of drilled) {
+  for (const { option, kind } of recipesWithDrill) {
     const name = `${option} ${kind}`;
     const { files } = codeOf(option, kind, 'Seat holds', shop);
     const text = files.find((file) => file.path === path)?.text ?? assert.fail(name);

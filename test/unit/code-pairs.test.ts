@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { codeFor } from '../../design/code/code';
-import { limitOf } from '../../design/code/limits';
+import { recipeLimitationOf } from '../../design/code/limits';
 import { decide } from '../../design/decide/decide';
 import type { KindId, OptionId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
@@ -314,7 +314,7 @@ function codeOfPair(kind: KindId, option: string, answers: Decision['situation']
   assert.equal((decision.chosen ?? decision.recommended)?.option, option);
   const { files, none, notes } = codeFor(decision, { dependencies: [], files: new Map() });
   if (none !== undefined) return 'none';
-  const limit = limitOf(kind, option as OptionId);
+  const limit = recipeLimitationOf(kind, option as OptionId);
   const doc = moduledoc(files.find(({ path }) => path.startsWith('lib/') && !/\/(application|repo)\.ex$/.test(path))?.text ?? '');
   return `${doc ? templates.get(doc) : 'settings'}${limit && 'note' in limit && notes.includes(limit.note) ? ' + note' : ''}`;
 }
@@ -358,7 +358,7 @@ test('Partisan is configured with TLS on an open network, but not on a private o
 test("the kind that a limit's `instead` text refers to generates the same template", () => {
   for (const kind of Object.keys(kinds) as KindId[])
     for (const [option, template] of Object.entries(expected[kind])) {
-      const limit = limitOf(kind, option as OptionId);
+      const limit = recipeLimitationOf(kind, option as OptionId);
       if (!limit || !('instead' in limit)) continue;
       const base = /`kind: (.*?)`/.exec(limit.instead!)![1] as KindId;
       assert.equal(expected[base][option]?.split(' ')[0], template.split(' ')[0], `${kind} ${option}`);

@@ -5,7 +5,7 @@ import { codeFor, codeOf } from '../../design/code/code';
 import { camelCase, snakeCase } from '../../design/code/names';
 import { projectFacts } from '../../design/code/project';
 import { recipes } from '../../design/code/recipes';
-import { masked, withoutAliases } from '../../design/code/source';
+import { maskLiterals, withoutAliases } from '../../design/code/source';
 import { withChildren } from '../../design/code/supervision';
 import type { Code } from '../../design/code/types';
 import { decide } from '../../design/decide/decide';
@@ -30,7 +30,7 @@ end
 `;
 }
 
-function starting(...children: readonly string[]): string {
+function applicationWithChildren(...children: readonly string[]): string {
   return `defmodule Shop.Application do
   use Application
 
@@ -52,9 +52,9 @@ const phoenix: Files = {
   'mix.exs': mix(phoenixDeps),
   'config/config.exs': config(),
   'config/test.exs': 'import Config\n',
-  [application]: starting('Shop.Repo', '{Phoenix.PubSub, name: Shop.PubSub}', 'ShopWeb.Endpoint'),
+  [application]: applicationWithChildren('Shop.Repo', '{Phoenix.PubSub, name: Shop.PubSub}', 'ShopWeb.Endpoint'),
 };
-const plain: Files = { 'mix.exs': mix(), [application]: starting('# {Shop.Worker, arg}') };
+const bareMixProject: Files = { 'mix.exs': mix(), [application]: applicationWithChildren('# {Shop.Worker, arg}') };
 
 function factsOf(files: Files, now = Date.UTC(2026, 9, 5, 12)) {
   return projectFacts({
@@ -78,7 +78,7 @@ const everyRecipe = (Object.keys(recipes) as OptionId[]).flatMap((option) =>
 
 test('generating again changes nothing, for every recipe, and files keep their CRLF', async () => {
   const crlf = Object.fromEntries(Object.entries(phoenix).map(([path, text]) => [path, text.replaceAll('\n', '\r\n')]));
-  for (const files of [phoenix, crlf, plain, { 'mix.exs': mix('', '') }])
+  for (const files of [phoenix, crlf, bareMixProject, { 'mix.exs': mix('', '') }])
     for (const [option, kind] of everyRecipe) {
       const first = await generate(files, option, kind);
       const second = await generate(first.after, option, kind, {}, Date.UTC(2027, 0));
@@ -88,7 +88,7 @@ test('generating again changes nothing, for every recipe, and files keep their C
 });
 
 test('generating again after the edits to existing files were skipped produces the same edits', async () => {
-  for (const files of [phoenix, plain, { 'mix.exs': mix('', '') }])
+  for (const files of [phoenix, bareMixProject, { 'mix.exs': mix('', '') }])
     for (const [option, kind] of everyRecipe) {
       const first = await generate(files, option, kind);
       assert.deepEqual((await generate({ ...first.after, ...files }, option, kind)).after, first.after, `${option} ${kind}`);
@@ -122,7 +122,7 @@ test("generated code uses the project's own repo name, migrations folder and Pub
     {
       ...phoenix,
       'config/config.exs': config().replace('Shop.Repo', 'Shop.DB'),
-      [application]: starting('Shop.DB', '{Phoenix.PubSub, [name: Shop.Bus]}'),
+      [application]: applicationWithChildren('Shop.DB', '{Phoenix.PubSub, [name: Shop.Bus]}'),
     },
     'stored-messages',
     'other',
@@ -145,7 +145,7 @@ const withOban = (settings: string, child = '{Oban, Application.get_env(:shop, O
   ...phoenix,
   'mix.exs': mix(`${phoenixDeps}, {:oban, "~> 2.17"}`),
   'config/config.exs': config(settings),
-  [application]: starting('Shop.Repo', child),
+  [application]: applicationWithChildren('Shop.Repo', child),
 });
 
 test('an Oban that is configured gets the queue, Lifeline and the cron entry, and is not started twice', async () => {
@@ -312,9 +312,9 @@ test('an existing config key is kept with a note; comments and similar keys do n
 });
 
 test('without Phoenix, the PubSub and repo that the code needs are generated too', async () => {
-  const cache = await generate(plain, 'pubsub-cache', 'cache');
+  const cache = await generate(bareMixProject, 'pubsub-cache', 'cache');
   assert.match(cache.text(application), /\{Phoenix\.PubSub, name: Shop\.PubSub\},\n {6}Shop\.Mail\n/);
-  const { text } = await generate(plain, 'oban', 'job');
+  const { text } = await generate(bareMixProject, 'oban', 'job');
   assert.match(text('lib/shop/repo.ex'), /use Ecto\.Repo, otp_app: :shop/);
   assert.match(text(application), /Shop\.Repo,\n {6}\{Oban/);
   assert.match(text('mix.exs'), /:oban,[\s\S]*:ecto_sql,[\s\S]*:postgrex,[\s\S]*:jason,/);
@@ -328,9 +328,9 @@ test('without Phoenix, the PubSub and repo that the code needs are generated too
 test('Jason is added for code that stores JSON, unless Postgrex has a JSON library configured', async () => {
   const addsJason = async (files: Files, kind: string) =>
     (await generate(files, 'postgres', kind)).code.dependencies.some(({ name }) => name === 'jason');
-  for (const kind of ['data', 'cache', 'last-seen', 'measurements']) assert.ok(await addsJason(plain, kind), kind);
-  assert.ok(!(await addsJason(plain, 'inventory')));
-  assert.ok(!(await addsJason({ ...plain, 'config/config.exs': config('config :postgrex, :json_library, JSON') }, 'data')));
+  for (const kind of ['data', 'cache', 'last-seen', 'measurements']) assert.ok(await addsJason(bareMixProject, kind), kind);
+  assert.ok(!(await addsJason(bareMixProject, 'inventory')));
+  assert.ok(!(await addsJason({ ...bareMixProject, 'config/config.exs': config('config :postgrex, :json_library, JSON') }, 'data')));
 });
 
 test('a project on another database gets no code for PostgreSQL', async () => {
@@ -348,7 +348,7 @@ test('a project on another database gets no code for PostgreSQL', async () => {
     assert.match((await generate(files, 'oban', 'job')).text('config/config.exs'), new RegExp(`engine: Oban.Engines.${engine},`));
     for (const [option, kind] of everyRecipe) assert.doesNotMatch((await generate(files, option, kind)).text('mix.exs'), /postgrex/);
   }
-  const flags = await generate(plain, 'fun-with-flags', 'configuration', { runs: ['redis'] });
+  const flags = await generate(bareMixProject, 'fun-with-flags', 'configuration', { runs: ['redis'] });
   assert.deepEqual(
     flags.code.dependencies.map(({ name }) => name),
     ['fun_with_flags', 'redix'],
@@ -368,7 +368,11 @@ test('a dependency that is too old gets a note and a higher version requirement'
     ['~> 4.0', '4.1.1', false],
   ] as const) {
     const lock = locked && { 'mix.lock': `%{"cachex": {:hex, :cachex, "${locked}", "a"}}` };
-    const { text, notes } = await generate({ ...plain, 'mix.exs': mix(`{:cachex, "${requirement}"}`), ...lock }, 'local-cache', 'cache');
+    const { text, notes } = await generate(
+      { ...bareMixProject, 'mix.exs': mix(`{:cachex, "${requirement}"}`), ...lock },
+      'local-cache',
+      'cache',
+    );
     assert.equal(notes.includes('mix deps.update cachex'), isTooOld, `${requirement} ${locked}`);
     assert.equal(text('mix.exs'), mix(`{:cachex, "${isTooOld ? '~> 4.0 and >= 4.0.2' : requirement}"}`));
   }
@@ -378,7 +382,7 @@ test('the root of an umbrella gets no code; an application in it uses the shared
   const root = await generate({ 'mix.exs': 'defmodule S.MixProject do\n  def project, do: [apps_path: "apps"]\nend\n' }, 'ra', 'other');
   assert.match(root.code.none ?? '', /root of an umbrella/);
   const inner = mix().replace('app: :shop,', 'app: :shop, config_path: "../../config/config.exs",');
-  const { after } = await generate({ ...plain, 'mix.exs': inner }, 'ra', 'other');
+  const { after } = await generate({ ...bareMixProject, 'mix.exs': inner }, 'ra', 'other');
   assert.deepEqual(
     Object.keys(after).filter((path) => path.includes('config')),
     ['../../config/runtime.exs'],
@@ -419,7 +423,7 @@ test('a five-node design generates a partition test with five nodes, cut 3 | 2',
     ['ra', 'inventory'],
     ['delta-crdt', 'cart'],
   ] as const) {
-    const { text } = await generate(plain, option, kind, { nodes: 5 });
+    const { text } = await generate(bareMixProject, option, kind, { nodes: 5 });
     assert.match(
       text('test/shop/mail_partition_test.exs'),
       /@names \[:n2, :n3, :n4, :n5, :n6\]\n {2}@minority 2[\s\S]*five real nodes are cut 3 \| 2/,
@@ -429,7 +433,7 @@ test('a five-node design generates a partition test with five nodes, cut 3 | 2',
 
 test('module references in every recipe resolve correctly whatever the project, repo and design are named', () => {
   const references = (text: string) =>
-    withoutAliases(masked(text).replaceAll('__MODULE__', 'Self')).match(/(?<![\w.:])[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
+    withoutAliases(maskLiterals(text).replaceAll('__MODULE__', 'Self')).match(/(?<![\w.:])[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
   const of = (option: OptionId, kind: string, module: string, repo: string, name: string) =>
     codeOf(option, kind, name, { app: 'shop', module, repo, dependencies: [], files: new Map() }).files.map(({ text }) => references(text));
   for (const [option, kind] of everyRecipe) {

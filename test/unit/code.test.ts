@@ -10,16 +10,16 @@ import { rules } from '../../core/rules';
 import { codeFor, codeOf } from '../../design/code/code';
 import type { Recipe } from '../../design/code/recipe';
 import { recipes } from '../../design/code/recipes';
-import { tested } from '../../design/code/tested';
+import { recipeCoverage } from '../../design/code/tested';
 import type { CodeFile, ProjectFacts } from '../../design/code/types';
 import type { OptionId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
 import type { Decision } from '../../design/decide/types';
 import { parsedProject } from '../support/project';
 
-const nothingKnown: ProjectFacts = { dependencies: [], files: new Map() };
+const emptyProject: ProjectFacts = { dependencies: [], files: new Map() };
 
-function decided(option: string, situation: Decision['situation'] = {}): Decision {
+function decisionFor(option: string, situation: Decision['situation'] = {}): Decision {
   const recommended = {
     option,
     name: option,
@@ -36,8 +36,8 @@ function decided(option: string, situation: Decision['situation'] = {}): Decisio
 }
 
 test('generated code uses the project and design names, and lists only missing dependencies', () => {
-  const project: ProjectFacts = { ...nothingKnown, app: 'shop', repo: 'Shop.Storage.Repo', dependencies: ['postgrex'] };
-  const { files, dependencies } = codeFor(decided('postgres', { kind: 'inventory', name: 'Seat reservations' }), project);
+  const project: ProjectFacts = { ...emptyProject, app: 'shop', repo: 'Shop.Storage.Repo', dependencies: ['postgrex'] };
+  const { files, dependencies } = codeFor(decisionFor('postgres', { kind: 'inventory', name: 'Seat reservations' }), project);
   assert.equal(files[0]?.path, 'lib/shop/seat_reservations.ex');
   assert.match(files[0].text, /^defmodule Shop\.Storage\.SeatReservations do/);
   for (const { path, text } of files) assert.doesNotMatch(path + text, /my_app|MyApp|\bthing|Thing/);
@@ -48,13 +48,13 @@ test('generated code uses the project and design names, and lists only missing d
 });
 
 test('no code is generated without a recommendation', () => {
-  const { files, dependencies } = codeFor({ situation: {}, others: [], assumed: [] }, nothingKnown);
+  const { files, dependencies } = codeFor({ situation: {}, others: [], assumed: [] }, emptyProject);
   assert.deepEqual([files, dependencies], [[], []]);
 });
 
 test('code is generated for the chosen option, with its module, repo, test level and config', () => {
-  const decision = decided('postgres', { kind: 'inventory', name: 'Seat reservations', app: 'shop' });
-  const code = codeFor({ ...decision, chosen: decided('ra').recommended ?? assert.fail() }, nothingKnown);
+  const decision = decisionFor('postgres', { kind: 'inventory', name: 'Seat reservations', app: 'shop' });
+  const code = codeFor({ ...decision, chosen: decisionFor('ra').recommended ?? assert.fail() }, emptyProject);
   assert.deepEqual([code.module, code.repo, code.tested?.level], ['Shop.SeatReservations', 'Shop.Repo', 'nodes']);
   assert.match(code.configuration[0]?.text ?? '', /config :shop, Shop\.SeatReservations\.Raft/);
 });
@@ -64,12 +64,12 @@ test('the `tested` table has exactly one entry per recipe', () => {
     Object.entries(table).flatMap(([option, byName]) =>
       Object.entries(byName).flatMap(([name, entry]) => (typeof entry === 'string' ? [] : [`${option} ${name}`])),
     );
-  assert.deepEqual(names(tested).sort(), names(recipes).sort());
+  assert.deepEqual(names(recipeCoverage).sort(), names(recipes).sort());
 });
 
 test('generated code uses a Repo only if the project has a database or the option adds one', () => {
   const textFor = (option: string, runs: string | readonly string[]) =>
-    codeFor(decided(option, { kind: 'entity', runs }), nothingKnown)
+    codeFor(decisionFor(option, { kind: 'entity', runs }), emptyProject)
       .files.map(({ text }) => text)
       .join('');
   // State that may be lost is not persisted.
@@ -100,7 +100,7 @@ function findingsIn(files: readonly CodeFile[]): readonly string[] {
 for (const option of Object.keys(recipes) as OptionId[]) {
   test(`the code for ${option} has no placeholder names and no findings`, () => {
     for (const kind of Object.keys(recipes[option])) {
-      const { files } = codeOf(option, kind, 'Größe & Menge: “Lager” 2', { ...nothingKnown, app: 'shop' });
+      const { files } = codeOf(option, kind, 'Größe & Menge: “Lager” 2', { ...emptyProject, app: 'shop' });
       for (const { path, text } of files) assert.doesNotMatch(path + text, /my_app|MyApp|(?<![a-z])thing(?![a-z])|Thing(?![a-z])/);
       assert.deepEqual(findingsIn(files), []);
     }
@@ -133,7 +133,7 @@ test('a decision without code explains why', () => {
     for (const [kind, { fits }] of Object.entries(kinds)) {
       if (!(option in fits)) continue;
       for (const runs of ['postgres', 'store', 'none']) {
-        const { files, none } = codeFor(decided(option, { kind, runs: [runs] }), nothingKnown);
+        const { files, none } = codeFor(decisionFor(option, { kind, runs: [runs] }), emptyProject);
         assert.ok(files.length > 0 || /^\S.{10,}\.$/.test(none ?? ''), `${option} for ${kind} with ${runs}`);
       }
     }
@@ -141,14 +141,14 @@ test('a decision without code explains why', () => {
 });
 
 test('a five-node decision configures five Raft voters', () => {
-  const { files } = codeFor(decided('ra', { kind: 'inventory', nodes: 5 }), nothingKnown);
+  const { files } = codeFor(decisionFor('ra', { kind: 'inventory', nodes: 5 }), emptyProject);
   assert.equal(files.find(({ path }) => path === 'config/runtime.exs')?.text.match(/@/g)?.length, 5);
 });
 
 test('only on-demand processes get an idle timeout', () => {
   for (const option of ['hash-ring', 'local-process'])
     for (const lives of ['on-demand', 'always', 'pinned']) {
-      const [file] = codeFor(decided(option, { kind: 'entity', lives }), nothingKnown).files;
+      const [file] = codeFor(decisionFor(option, { kind: 'entity', lives }), emptyProject).files;
       assert.equal(file?.text.includes('@idle :infinity'), lives !== 'on-demand');
     }
 });

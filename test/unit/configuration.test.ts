@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import Ajv from 'ajv';
-import { emptyConfiguration, isExcluded, parseConfiguration, withAsked } from '../../core/lint/configuration';
+import { emptyConfiguration, isExcluded, overrideWithSettings, parseConfiguration } from '../../core/lint/configuration';
 import type { Rule, Severity } from '../../core/lint/rule';
 import { isConfigured, levelOf } from '../../core/lint/severity';
 import { rules as allRules } from '../../core/rules';
@@ -108,7 +108,7 @@ test('an override can enable a rule in tests, but top-level severities cannot', 
 });
 
 test('command-line severities take precedence over overrides and defaults', () => {
-  const configuration = withAsked(configurationOf({ overrides: [{ files: ['**'], rules: { 'clock-wall-elapsed': 'off' } }] }), {
+  const configuration = overrideWithSettings(configurationOf({ overrides: [{ files: ['**'], rules: { 'clock-wall-elapsed': 'off' } }] }), {
     levels: new Map([['clock-wall-elapsed', 'hint']]),
   });
   assert.equal(levelOf(configuration, clock, 'lib/a.ex'), 'hint');
@@ -122,7 +122,7 @@ test('the strict profile enables strict rules, unless their severity is set expl
   assert.equal(levelOf(configurationOf({ profile: 'strict', rules: { [reason.id]: 'off' } }), reason, 'lib/a.ex'), 'off');
   assert.equal(levelOf(configurationOf({ profile: 'default' }), reason, 'lib/a.ex'), 'off');
   assert.equal(
-    levelOf(withAsked(configurationOf({ profile: 'default' }), { levels: new Map(), profile: 'strict' }), reason, 'lib/a.ex'),
+    levelOf(overrideWithSettings(configurationOf({ profile: 'default' }), { levels: new Map(), profile: 'strict' }), reason, 'lib/a.ex'),
     'warning',
   );
   assert.deepEqual(errorsOf('{ "profile": "strikt" }'), [

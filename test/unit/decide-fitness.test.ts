@@ -1,19 +1,19 @@
 /** For any answers, the recommended option must meet the requirements. The checks use its guarantee and generated code, not its score. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { decide, recommendedFor, rivalIn, useOf, withoutEffect } from '../../design/decide/decide';
+import { decide, irrelevantAnswers, recommendedFor, rivalIn, useCaseOf } from '../../design/decide/decide';
 import type { KindId } from '../../design/decide/ids';
-import { generalQuestions, kindHint, offeredKinds } from '../../design/decide/kind-search';
+import { fallbackKind, kindHint, offeredKinds } from '../../design/decide/kind-search';
 import { kinds } from '../../design/decide/kinds/index';
-import { absentFor } from '../../design/decide/option';
+import { missingInfrastructureFor } from '../../design/decide/option';
 import { type Answers, questions } from '../../design/decide/questions';
 import { optionFor, rank } from '../../design/decide/rank';
 import { shortlist } from '../../design/decide/shortlist';
 import { readSituation } from '../../design/decide/situation';
-import type { Considered, Situation } from '../../design/decide/types';
+import type { ConsideredOption, Situation } from '../../design/decide/types';
 import { tradeOffPosition } from '../../design/evaluate/guarantee';
 import { answerMarkdown } from '../../design/show/answer';
-import { offeredCode, reportOf } from '../../design/show/report';
+import { codeForSelection, reportOf } from '../../design/show/report';
 import { scenarioOfDecision } from '../../design/simulate/scenario-for';
 import { randomFrom } from '../support/random-changes';
 
@@ -26,22 +26,22 @@ const decisions = Object.keys(kinds).flatMap((kind) =>
   }),
 );
 
-const stores = /def (?:put|save|update|write|change|call)\b|read_only: true/;
-const excludes = /advisory|:global\.trans|"NX"|:eetcd_lock|condition_expression|Raft\.command|Owner\.call|held_until/;
+const storageCodePattern = /def (?:put|save|update|write|change|call)\b|read_only: true/;
+const lockCodePattern = /advisory|:global\.trans|"NX"|:eetcd_lock|condition_expression|Raft\.command|Owner\.call|held_until/;
 
 /** For each kind, a pattern that its generated code must match. */
-const needed: Record<KindId, RegExp> = {
+const requiredCodeByKind: Record<KindId, RegExp> = {
   inventory: /def reserve\(/,
   money: /def transfer\(/,
-  data: new RegExp(`${stores.source}|put_dynamic_repo`),
-  state: stores,
+  data: new RegExp(`${storageCodePattern.source}|put_dynamic_repo`),
+  state: storageCodePattern,
   entity: /start_child|:syn\.join|def save\(/,
   job: /Oban\.Worker|Raft\.command|send_after|send_interval|:global\./,
   leader: /advisory|:global\.|"NX"|Raft\.command|Peer\.leader\?|Supervisor\.init|send_after/,
-  lock: excludes,
-  'best-effort-lock': excludes,
-  session: stores,
-  cart: stores,
+  lock: lockCodePattern,
+  'best-effort-lock': lockCodePattern,
+  session: storageCodePattern,
+  cart: storageCodePattern,
   presence: /Phoenix\.Presence|def (?:online|list)/,
   counter: /def (?:add|increment)\(/,
   cache: /def (?:get|fetch)\(/,
@@ -63,10 +63,10 @@ const needed: Record<KindId, RegExp> = {
   place: /def (?:join|take|reserve)\([\s\S]*def (?:leave|release)\(/,
 };
 
-function broken(
+function brokenRequirements(
   kind: KindId,
   answers: Answers,
-  { option, guarantee: { cap, consistency, sides, service } }: Considered,
+  { option, guarantee: { cap, consistency, sides, service } }: ConsideredOption,
 ): readonly string[] {
   const isLock = kind === 'lock' || kind === 'best-effort-lock';
   const isExclusive = isLock || ['leader', 'state', 'idempotency', 'place'].includes(kind);
@@ -95,17 +95,17 @@ test('the recommended option and the runner-up meet the requirements, and the co
   const sound = decisions.filter(({ nothingFits }) => !nothingFits);
   assert.deepEqual([...new Set(sound.map(({ situation }) => situation.kind))], Object.keys(kinds));
   for (const decision of sound) {
-    const { kind, answers } = useOf(decision.situation)!;
+    const { kind, answers } = useCaseOf(decision.situation)!;
     for (const one of [decision.recommended, rivalIn(decision)])
-      if (one) for (const requirement of broken(kind, answers, one)) faults.add(`${kind}: ${one.option} breaks ${requirement}`);
-    const { files, notes, none, dependencies } = offeredCode(decision, project);
+      if (one) for (const requirement of brokenRequirements(kind, answers, one)) faults.add(`${kind}: ${one.option} breaks ${requirement}`);
+    const { files, notes, none, dependencies } = codeForSelection(decision, project);
     const where = JSON.stringify(decision.situation);
     assert.doesNotMatch(notes.join(), /starting point/, where);
     assert.equal(files.length === 0, none !== undefined, where);
     if (answers.runs?.includes('embedded')) assert.doesNotMatch(dependencies.map(({ name }) => name).join(), /ecto|redix/, where);
     if (none) continue;
     const code = files.filter(({ path }) => !path.startsWith('test/')).map(({ text }) => text.replace(/@moduledoc """[\s\S]*?"""/, ''));
-    if (!needed[kind].test(code.join(''))) faults.add(`${kind}: the code of ${decision.recommended?.option}`);
+    if (!requiredCodeByKind[kind].test(code.join(''))) faults.add(`${kind}: the code of ${decision.recommended?.option}`);
   }
   assert.deepEqual([...faults], []);
 });
@@ -115,7 +115,7 @@ test('if no option fits, there is no code or runner-up, and each proposed relaxa
   assert.ok(unfit.length > 100);
   for (const decision of unfit) {
     const where = JSON.stringify(decision.situation);
-    assert.deepEqual([offeredCode(decision, project).files, rivalIn(decision)], [[], undefined], where);
+    assert.deepEqual([codeForSelection(decision, project).files, rivalIn(decision)], [[], undefined], where);
     assert.ok(decision.nothingFits!.relax.length > 0, where);
     for (const { answers, option, score } of decision.nothingFits!.relax) {
       const { situation, errors } = readSituation({ ...decision.situation, ...answers });
@@ -170,11 +170,11 @@ test('kind search matches synonyms, and falls back to the general questions', ()
     ...Object.fromEntries(Object.entries(kinds).flatMap(([id, { text }]) => [id, text].map((name) => [name, id]))),
   };
   for (const [word, kind] of Object.entries(words)) assert.equal(offeredKinds(word)[0]?.id, kind, word);
-  assert.deepEqual(offeredKinds('qqq'), [generalQuestions]);
+  assert.deepEqual(offeredKinds('qqq'), [fallbackKind]);
   assert.match(kindHint('webhook'), /`idempotency`.*`state` asks the general questions/);
 });
 
-const mainFile = (situation: Situation) => offeredCode(decide(situation), project).files[0]?.text ?? '';
+const mainFile = (situation: Situation) => codeForSelection(decide(situation), project).files[0]?.text ?? '';
 
 test('in-memory ring copies fit state that must survive a rolling deploy of two nodes, but not a full stop', () => {
   const games = { kind: 'entity', runs: ['none'], nodes: 2, survives: true, disks: false };
@@ -202,7 +202,7 @@ test('a short lock stays a Postgres lock under high load, since a claim costs mo
 });
 
 test('withoutEffect lists exactly the answers that have no effect', () => {
-  assert.deepEqual(withoutEffect({ kind: 'concurrency', ordered: true, twice: 'damage', purge: true }), ['purge']);
+  assert.deepEqual(irrelevantAnswers({ kind: 'concurrency', ordered: true, twice: 'damage', purge: true }), ['purge']);
 });
 
 test('steps mention only code that is generated, or that they first tell the user to write', () => {
@@ -215,20 +215,29 @@ test('steps mention only code that is generated, or that they first tell the use
       .map((answer): Situation => ({ kind, ...answer })),
   );
   for (const situation of [...situations, ...decisions.map((decision) => decision.situation)]) {
-    const use = useOf(situation)!;
+    const use = useCaseOf(situation)!;
     for (const [place, ranked] of rank(kinds[use.kind], use.answers).entries()) {
       const option = optionFor(kinds[use.kind], ranked.option, use.answers);
-      const variant = String([use.kind, ranked.option, place === 0, option.recipe, option.steps, absentFor(option, use.answers)]);
+      const variant = String([
+        use.kind,
+        ranked.option,
+        place === 0,
+        option.recipe,
+        option.steps,
+        missingInfrastructureFor(option, use.answers),
+      ]);
       if (seen.has(variant)) continue;
       seen.add(variant);
       const recommended = recommendedFor(use, ranked);
       const decision = { situation, recommended, ...(place > 0 && { chosen: { ...recommended } }), others: [], assumed: [] };
-      const code = offeredCode(decision, project);
+      const code = codeForSelection(decision, project);
       const selected = code.files.length > 0 ? recommended : reportOf(decision, project).selected;
       const steps = selected.steps.join(' ');
       const base = /^Generate .*?`kind: (.*?)`/.exec(steps)?.[1];
       // Drop the random `held` answer: it does not apply to a leader, but would select another recipe for the underlying lock.
-      const { files } = base ? offeredCode(decide({ ...situation, held: undefined, kind: base, option: ranked.option }), project) : code;
+      const { files } = base
+        ? codeForSelection(decide({ ...situation, held: undefined, kind: base, option: ranked.option }), project)
+        : code;
       const source = files.map(({ text }) => text).join();
       const toWrite = /^Write `.*?` yourself.*?\./.exec(steps)?.[0] ?? '';
       const lacks = (what: string) => faults.add(`${use.kind}, ${ranked.option}: ${what}`);

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { projectFacts } from '../../design/code/project';
-import { decide, fits } from '../../design/decide/decide';
+import { decide, isGoodFit } from '../../design/decide/decide';
 import { kinds } from '../../design/decide/kinds/index';
 import { situationOf } from '../../design/decide/project';
-import type { Considered, Situation } from '../../design/decide/types';
+import type { ConsideredOption, Situation } from '../../design/decide/types';
 import { answerMarkdown } from '../../design/show/answer';
 import { documentMarkdown } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
@@ -14,11 +14,11 @@ import { scenarioOfDecision } from '../../design/simulate/scenario-for';
 const noProject = { dependencies: [], files: new Map<string, string>() };
 const situations = Object.keys(kinds).flatMap((kind) => [['none'], ['postgres', 'redis']].map((runs) => ({ kind, runs })));
 
-function fitting(situation: Situation): readonly Considered[] {
+function fittingOptions(situation: Situation): readonly ConsideredOption[] {
   const { recommended, others } = decide(situation);
-  return [recommended!, ...others].filter(fits);
+  return [recommended!, ...others].filter(isGoodFit);
 }
-const best = (situation: Situation): string | undefined => fitting(situation)[0]?.option;
+const best = (situation: Situation): string | undefined => fittingOptions(situation)[0]?.option;
 
 test('the CAP choice is shown, and confirming it keeps the recommendation', () => {
   for (const situation of situations) {
@@ -31,9 +31,9 @@ test('the CAP choice is shown, and confirming it keeps the recommendation', () =
 
 test('an option does not fit if its guarantee contradicts the CAP choice', () => {
   for (const situation of situations.filter((one) => decide(one).capChoice)) {
-    for (const { option, guarantee } of fitting({ ...situation, partition: 'refuse' }))
+    for (const { option, guarantee } of fittingOptions({ ...situation, partition: 'refuse' }))
       assert.equal(guarantee.sides?.minority.writes ?? 'fail', 'fail', `${situation.kind} ${option}`);
-    for (const { option, guarantee } of fitting({ ...situation, partition: 'continue' }))
+    for (const { option, guarantee } of fittingOptions({ ...situation, partition: 'continue' }))
       assert.notEqual(guarantee.cap, 'CP', `${situation.kind} ${option}`);
   }
   assert.deepEqual(
@@ -47,7 +47,10 @@ test('an option does not fit if its guarantee contradicts the CAP choice', () =>
 
 test('an in-memory CRDT does not fit data that must survive, unless a rolling deploy is enough', () => {
   for (const situation of situations)
-    assert.ok(!fitting({ ...situation, twice: 'merges', survives: true }).some(({ option }) => option === 'delta-crdt'), situation.kind);
+    assert.ok(
+      !fittingOptions({ ...situation, twice: 'merges', survives: true }).some(({ option }) => option === 'delta-crdt'),
+      situation.kind,
+    );
   const state = { kind: 'state', offline: true, survives: true };
   assert.ok(decide(state).nothingFits?.relax.some(({ answers }) => answers.rolling));
   assert.equal(best({ ...state, rolling: true }), 'delta-crdt');
@@ -58,7 +61,7 @@ test('a durable quota is written in batches if it may be approximate', () => {
   for (const loose of [{ twice: 'harmless' }, { late: 'minutes' }, { partition: 'continue' }, { writesPerSecond: 20_000 }])
     assert.equal(best({ ...quota, ...loose }), 'batches');
   for (const exact of [{ twice: 'damage' }, { late: 'now' }])
-    assert.ok(!fitting({ ...quota, ...exact }).some(({ option }) => option === 'batches'));
+    assert.ok(!fittingOptions({ ...quota, ...exact }).some(({ option }) => option === 'batches'));
 });
 
 test('a plan mentions an idle timeout exactly if its code has one', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { codeFor } from '../../design/code/code';
-import { decide, recommendedFor, useOf } from '../../design/decide/decide';
+import { decide, recommendedFor, useCaseOf } from '../../design/decide/decide';
 import type { KindId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
 import { options } from '../../design/decide/options/index';
@@ -16,7 +16,7 @@ const scoreOf = ({ recommended, others }: Decision, option: string): number | un
   [recommended, ...others].find((one) => one?.option === option)?.score;
 
 /** The decisions reached from each kind by giving up to five of the usual answers. */
-const conversations: readonly Decision[] = Object.keys(kinds).flatMap((kind) => {
+const reachableDecisions: readonly Decision[] = Object.keys(kinds).flatMap((kind) => {
   const go = (situation: Situation): readonly Decision[] => {
     const decision = decide(situation);
     const id = decision.next?.id;
@@ -26,7 +26,7 @@ const conversations: readonly Decision[] = Object.keys(kinds).flatMap((kind) => 
   };
   return go({ kind });
 });
-const stepOf = new Map(conversations.map((decision) => [JSON.stringify(decision.situation), decision]));
+const decisionBySituation = new Map(reachableDecisions.map((decision) => [JSON.stringify(decision.situation), decision]));
 
 test('a cart without a database gets a signed cookie if unshared, and a CRDT rather than Raft for offline writes', () => {
   assert.equal(decide({ kind: 'cart', runs: ['none'], shared: false }).recommended?.option, 'signed-cookie');
@@ -46,13 +46,15 @@ test('inventory on five nodes without a database gets Raft with a quorum of thre
 const fitsWell = ({ recommended }: Decision): boolean => (recommended?.score ?? 0) >= 5;
 
 test('each question has an answer that changes the recommendation, its steps, or whether it fits well', () => {
-  for (const before of conversations) {
+  for (const before of reachableDecisions) {
     const { situation, recommended, next } = before;
     assert.ok(recommended && (before.nothingFits || !recommended.ruledOut), JSON.stringify(situation));
     if (!next) continue;
     assert.ok(!(next.id in situation), next.id);
     if (Object.keys(situation).length > 5) continue;
-    const after = questions[next.id as QuestionId].usual.map(([answer]) => stepOf.get(JSON.stringify({ ...situation, [next.id]: answer })));
+    const after = questions[next.id as QuestionId].usual.map(([answer]) =>
+      decisionBySituation.get(JSON.stringify({ ...situation, [next.id]: answer })),
+    );
     assert.ok(
       after.some(
         (decision) =>
@@ -67,7 +69,7 @@ test('each question has an answer that changes the recommendation, its steps, or
 });
 
 test('every option except Horde and Mnesia is recommended in some situation', () => {
-  const recommended = new Set(['horde', 'mnesia', ...conversations.map((decision) => decision.recommended?.option)]);
+  const recommended = new Set(['horde', 'mnesia', ...reachableDecisions.map((decision) => decision.recommended?.option)]);
   assert.deepEqual(
     Object.keys(options).filter((id) => !recommended.has(id)),
     [],
@@ -154,7 +156,7 @@ test('no summary, step or code uses a technology that an answer rules out, for u
       const out = ruledOut.filter(([given]) => Object.entries(given).every(([id, value]) => String(answers[id]) === String(value)));
       if (out.length === 0 || Object.keys(answers).length > 3) continue;
       const situation = { kind, ...answers };
-      const decision = { situation, recommended: recommendedFor(useOf(situation)!), others: [], assumed: [] };
+      const decision = { situation, recommended: recommendedFor(useCaseOf(situation)!), others: [], assumed: [] };
       const { option, sentence, steps, score } = decision.recommended;
       // Skip decisions that explicitly recommend adding a missing service.
       if (/You would have to run/.test(decision.recommended.why)) continue;
@@ -172,7 +174,7 @@ test('no summary, step or code uses a technology that an answer rules out, for u
 });
 
 /** Keyed by test title: situations, each with the option that must be recommended. */
-const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> = {
+const expectedRecommendations: Readonly<Record<string, readonly (readonly [Situation, string])[]>> = {
   'always-on processes get a ring or saved state, and pinned ones get :syn': [
     [{ kind: 'entity', lives: 'always', count: 100 }, 'hash-ring'],
     [{ kind: 'entity', lives: 'always', twice: 'damage' }, 'local-process'],
@@ -406,7 +408,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
   ],
 };
 
-for (const [law, cases] of Object.entries(laws)) {
+for (const [law, cases] of Object.entries(expectedRecommendations)) {
   test(law, () => {
     for (const [situation, option] of cases) assert.equal(decide(situation).recommended?.option, option, JSON.stringify(situation));
   });
@@ -416,7 +418,7 @@ test('if no option fits well, the decision says so and proposes an answer to rel
   const { nothingFits } = decide({ kind: 'entity', twice: 'damage', runs: ['embedded'], disks: false });
   const { answers, option, score } = nothingFits!.relax[0]!;
   assert.deepEqual([answers, option, score], [{ disks: true }, 'ra', 6]);
-  for (const { recommended: one } of conversations)
+  for (const { recommended: one } of reachableDecisions)
     assert.equal(one?.sentence.startsWith('Nothing fits well here.'), (one?.score ?? 0) < 5, one?.sentence);
 });
 
@@ -445,7 +447,7 @@ test('the recommendation for events does not mention chat rooms', () => {
 const reportFor = (decision: Decision) => reportOf(decision, { dependencies: [], files: new Map() });
 
 test('every answer is at most 500 words, and shows a function if its code has one', () => {
-  for (const decision of conversations) {
+  for (const decision of reachableDecisions) {
     const report = reportFor(decision);
     const [screen, code] = [answerMarkdown(report), shownCode(report.code)];
     assert.ok(screen.split(/\s+/).length <= 500, JSON.stringify(decision.situation));

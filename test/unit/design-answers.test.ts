@@ -9,7 +9,7 @@ import type { Situation } from '../../design/decide/types';
 import { embed, upsert } from '../../design/shared/learnings';
 import { decisionSection } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
-import { savedDecisions, savingOne } from '../../design/show/saved';
+import { planSaveOne, savedDecisions } from '../../design/show/saved';
 
 const project = { dependencies: [], files: new Map() };
 const report = (situation: Situation) => reportOf(decide(situation), project);
@@ -48,13 +48,13 @@ const classValues = {
   duplicateExecution: costs,
   unavailability: costs,
 };
-const each = (values: object) => Object.entries(values).flatMap(([key, all]) => all.map((value: unknown) => ({ [key]: value })));
+const singleAnswersOf = (values: object) => Object.entries(values).flatMap(([key, all]) => all.map((value: unknown) => ({ [key]: value })));
 const designOf = (cluster: object, ...classes: object[]) => ({ version: 1, name: 'Shop', app: 'shop', cluster, classes });
 
 test('every value of answers format 1 can be decided, saved and read back', () => {
   const designs = [
-    ...each(clusterValues).map((cluster) => designOf(cluster, { name: 'stock', kind: 'inventory' })),
-    ...each(classValues).map((answers) => designOf({}, { name: 'stock', ...answers })),
+    ...singleAnswersOf(clusterValues).map((cluster) => designOf(cluster, { name: 'stock', kind: 'inventory' })),
+    ...singleAnswersOf(classValues).map((answers) => designOf({}, { name: 'stock', ...answers })),
     designOf({ size: 3, projectedSize: 9, geography: 'zones', roundTripMs: 1.5 }),
   ];
   for (const design of designs) {
@@ -104,28 +104,32 @@ test('errors and contradictions of format 1 name their paths', () => {
   );
 });
 
-const old = designOf({ size: 3 }, { name: 'stock', kind: 'inventory', lostUpdate: 'critical' }, { name: 'carts', kind: 'cart' });
-const oldSection = { id: 'decision/shop', heading: '## Distributed design: Shop', body: `${embed('answers', old)}\n\nOld advice.` };
+const format1Design = designOf({ size: 3 }, { name: 'stock', kind: 'inventory', lostUpdate: 'critical' }, { name: 'carts', kind: 'cart' });
+const oldSection = {
+  id: 'decision/shop',
+  heading: '## Distributed design: Shop',
+  body: `${embed('answers', format1Design)}\n\nOld advice.`,
+};
 
 test('saving one class replaces the old section and keeps the other classes', () => {
   const before = `${upsert('# Notes\n', oldSection).text}\nOur own words.\n`;
   const [stock, carts] = savedDecisions(before)[0]!.situations;
   const changed = { ...carts, offline: true };
-  const { text, outcome } = upsert(before, savingOne(report(changed), before, project).section);
+  const { text, outcome } = upsert(before, planSaveOne(report(changed), before, project).section);
   assert.equal(outcome, 'replaced');
   assert.deepEqual(
     savedDecisions(text).map(({ situations }) => situations),
     [[stock, changed]],
   );
   assert.match(text, /^# Notes\n[\s\S]*`lostUpdate: critical`[\s\S]*\nOur own words\.\n$/);
-  assert.equal(upsert(text, savingOne(report(changed), text, project).section).outcome, 'unchanged');
+  assert.equal(upsert(text, planSaveOne(report(changed), text, project).section).outcome, 'unchanged');
 });
 
 test('a hand-edited section is kept, and the newer section is the one read back', () => {
   const before = upsert('', oldSection).text.replace('Old advice.', 'We disagree.');
   const [stock, carts] = savedDecisions(before)[0]!.situations;
   const changed = { ...stock, nodes: 5 };
-  const { text, notes } = upsert(before, savingOne(report(changed), before, project).section);
+  const { text, notes } = upsert(before, planSaveOne(report(changed), before, project).section);
   assert.ok(text.startsWith(before));
   assert.match(notes.join(), /edited by hand/);
   assert.deepEqual(

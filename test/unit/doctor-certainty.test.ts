@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { hypotheses } from '../../doctor/causes';
 import { undecidedText } from '../../doctor/diagnosis';
-import { certain, type KnownLine, type Suspicion, shownBy, suspicionsOf } from '../../doctor/log/log-line';
+import { certain, type KnownLine, type Suspicion, suspicionsOf, withDistinguishingValue } from '../../doctor/log/log-line';
 import { createScanner } from '../../doctor/log/scanner';
 import { symptoms } from '../../doctor/symptoms';
 import { diagnoseText } from '../support/diagnose';
 import { collectors } from '../support/logs';
 
 const marks = { certain: '!', likely: '', possible: '?' };
-const marked = (log: string) =>
+const causesWithLikelihood = (log: string) =>
   diagnoseText(log)
     .causes.map(({ id, likelihood = 'possible' }) => id + marks[likelihood])
     .join(' ');
@@ -24,7 +24,7 @@ const registry = '** (ArgumentError) unknown registry: Shop.PubSub';
 const table = '  * 1st argument: the table identifier does not refer to an existing ETS table\n    (stdlib 7.3) :ets.lookup(Shop.Cache, 1)';
 const deadlock = '** (Postgrex.Error) ERROR 40P01 (deadlock_detected) deadlock detected';
 const pool = '** (DBConnection.ConnectionError) connection not available and request was dropped from queue after 2950ms.';
-const missing = 'children-in-wrong-order? application-not-started? process-not-in-tree?';
+const missingProcessCauses = 'children-in-wrong-order? application-not-started? process-not-in-tree?';
 
 /** Each log with all its expected causes. The suffix `!` means certain, `?` possible, and none likely. */
 const cases: readonly (readonly [log: string, causes: string])[] = [
@@ -54,13 +54,13 @@ const cases: readonly (readonly [log: string, causes: string])[] = [
   ['GenServer Shop.Feed terminating\n** (RuntimeError) no\nApplication shop exited: shutdown', 'application-exited'],
   ['Application shop exited: shutdown', 'application-exited restarts-without-crash?'],
   ['exited in: GenServer.stop(Shop.Carts.ProcessesSupervisor, :normal, :infinity)\n    ** (EXIT) no process', 'horde-stops-twice'],
-  [`SIGTERM received\n${call('Shop.Cart', 'shutdown')}`, missing.replace('?', '')],
+  [`SIGTERM received\n${call('Shop.Cart', 'shutdown')}`, missingProcessCauses.replace('?', '')],
   [call('Shop.Cart', 'shutdown'), ''],
   ["Protocol 'inet_tls': not supported", 'distribution-module-missing'],
   ['{:timeout, {:stock, :"a@127.0.0.1"}}', 'ra-no-majority? ra-no-leader? remote-process-slow?'],
-  [registry, missing],
-  [`SIGTERM received - shutting down\n${registry}`, missing.replace('?', '')],
-  [`SIGTERM received\n${'GET /\n'.repeat(60)}${registry}`, missing],
+  [registry, missingProcessCauses],
+  [`SIGTERM received - shutting down\n${registry}`, missingProcessCauses.replace('?', '')],
+  [`SIGTERM received\n${'GET /\n'.repeat(60)}${registry}`, missingProcessCauses],
   [
     `${registry}\n    lib/ecto/migrator.ex:170: Ecto.Migrator.with_repo/3`,
     'application-not-started children-in-wrong-order? process-not-in-tree?',
@@ -69,7 +69,7 @@ const cases: readonly (readonly [log: string, causes: string])[] = [
     `Application shop exited: Shop.Application.start(:normal, []) returned an error: shutdown: failed to start child: Shop.Feed\n${registry}`,
     'children-in-wrong-order? process-not-in-tree?',
   ],
-  [`${table}\n    lib/horde/registry.ex:251: Horde.Registry.lookup/2`, missing],
+  [`${table}\n    lib/horde/registry.ex:251: Horde.Registry.lookup/2`, missingProcessCauses],
   ['{noproc,{gen_server,call,[pg,{join_local,g,<0.101.0>},infinity]}}', 'pg-scope-not-started'],
   ['** (ArgumentError) argument error\n    :erlang.is_process_alive(#PID<18558.91.0>)', 'remote-pid-used-locally!'],
   ['{badarg,[{erlang,process_info,[<18558.91.0>,status],[]}]}', 'remote-pid-used-locally!'],
@@ -116,7 +116,7 @@ const cases: readonly (readonly [log: string, causes: string])[] = [
 for (const collector of ['as written', 'kubectl', 'Docker', 'wrapped at words']) {
   test(`the details of an error determine its causes and their likelihood: ${collector}`, () => {
     assert.deepEqual(
-      cases.map(([log]) => [log, marked(collectors[collector]!(log))]),
+      cases.map(([log]) => [log, causesWithLikelihood(collectors[collector]!(log))]),
       cases,
     );
   });
@@ -132,8 +132,8 @@ test("one of a log line's several causes is certain only if a detail in the line
   };
   assert.deepEqual(read(certain('a')), ['a', 'b?']);
   assert.deepEqual(read(certain('a', undefined)), ['a', 'b?']);
-  assert.deepEqual(read(shownBy('not in the line', certain('a'))), ['a', 'b?']);
-  assert.deepEqual(read(shownBy('full', certain('a'))), ['a!']);
+  assert.deepEqual(read(withDistinguishingValue('not in the line', certain('a'))), ['a', 'b?']);
+  assert.deepEqual(read(withDistinguishingValue('full', certain('a'))), ['a!']);
 });
 
 test('every known log line has an origin and refers only to existing causes', () => {

@@ -7,12 +7,12 @@ import { pictureOf } from '../../lab/drill/picture/picture';
 import type { DrillHistory } from '../../lab/history/drill';
 import { ruleOf } from '../../lab/oracles/drill/causes';
 import { examine } from '../../lab/oracles/drill/index';
-import { mixtureOf } from '../../lab/oracles/drill/mixture';
-import { deployOf, headlines, plain } from '../support/drill-headlines';
+import { judgeMixedVersions } from '../../lab/oracles/drill/mixed-versions';
+import { defaultModelConfig, deployOf, failureCases } from '../support/drill-headlines';
 import { historyOf, processOf } from '../support/drill-model';
 
 /** Returns each failure with the spans that are red in its scene at the time of the failure. */
-function drawn(history: DrillHistory) {
+function failuresWithRedSpans(history: DrillHistory) {
   const result = judge(history);
   const { failures, scenes } = pictureOf(history, result);
   return result.failures.map(({ rule, message, at }, index) => {
@@ -28,12 +28,14 @@ function drawn(history: DrillHistory) {
 
 for (const kind of Object.keys(ruleOf) as (keyof typeof ruleOf)[]) {
   test(`the picture shows ${kind}`, () => {
-    const headline = headlines[kind];
+    const headline = failureCases[kind];
     assert.ok(headline, 'Plant this kind in test/support/drill-headlines.ts.');
     const history = headline.history();
-    const sightings = history.deploy ? mixtureOf(history, history.clusters[0]!).clashes : examine(history, history.clusters[0]!).sightings;
+    const sightings = history.deploy
+      ? judgeMixedVersions(history, history.clusters[0]!).clashes
+      : examine(history, history.clusters[0]!).sightings;
     assert.ok(sightings.some(({ problem }) => problem.kind === kind));
-    const { message, red } = drawn(history).find(({ rule }) => rule === ruleOf[kind])!;
+    const { message, red } = failuresWithRedSpans(history).find(({ rule }) => rule === ruleOf[kind])!;
     const named = /(?:on|from|healthy|:) nodes? (\w(?:(?:, | and )\w)*)\b/.exec(message)?.[1]?.split(/, | and /) ?? [];
     const absent = [
       ...headline.red.filter((each) => !red.includes(each)),
@@ -45,7 +47,7 @@ for (const kind of Object.keys(ruleOf) as (keyof typeof ruleOf)[]) {
 
 test("every failure is drawn, even beyond the picture's row limit", () => {
   const modules = [...'ABCDEFGHI'].map((letter) => `Shop.${letter}`);
-  const history = historyOf(plain, [
+  const history = historyOf(defaultModelConfig, [
     {
       act(cluster) {
         for (const module of modules) cluster.report('c', { kind: 'crash', module, reason: 'boom', place: processOf(module).place! });
@@ -53,7 +55,7 @@ test("every failure is drawn, even beyond the picture's row limit", () => {
     },
   ]);
   assert.deepEqual(
-    drawn(history).map(({ red }, index) => red.includes(`c: ${modules[index]}: crashes`)),
+    failuresWithRedSpans(history).map(({ red }, index) => red.includes(`c: ${modules[index]}: crashes`)),
     modules.map(() => true),
   );
 });
@@ -64,19 +66,21 @@ test('in a deploy, a crash that also occurs without mixed versions is not red', 
     if (isMixed) cluster.emit({ type: 'calls', since: cluster.at, node: 'c', outcomes: [{ call: 0, key: 1, error: '(KeyError)' }] });
   });
   assert.deepEqual(
-    drawn(history).map(({ red }) => red),
+    failuresWithRedSpans(history).map(({ red }) => red),
     [['c: Shop.total: raises or exits']],
   );
 });
 
 test('a long observed value is labelled with the elements that it lost', () => {
   const observed = { text: `[${'1, '.repeat(40)}…]`, digest: 'd0', lost: { count: 2, some: ['41', '42'] } };
-  const history = historyOf({ ...plain, data: 'state' }, [{ distort: (look, label) => (label === 'c' ? { ...look, observed } : look) }]);
-  assert.ok(drawn(history)[0]?.red.includes('c: observed: lost 2: 41, 42'));
+  const history = historyOf({ ...defaultModelConfig, data: 'state' }, [
+    { distort: (look, label) => (label === 'c' ? { ...look, observed } : look) },
+  ]);
+  assert.ok(failuresWithRedSpans(history)[0]?.red.includes('c: observed: lost 2: 41, 42'));
 });
 
 test('nothing is red in the picture of a correct application', () => {
-  const history = historyOf({ ...plain, scenarios: ['cut', 'kill'], data: 'writes' });
+  const history = historyOf({ ...defaultModelConfig, scenarios: ['cut', 'kill'], data: 'writes' });
   assert.doesNotMatch(JSON.stringify(pictureOf(history, judge(history))), /isBlamed/);
 });
 
@@ -87,5 +91,5 @@ test('a headline states the failure without the injected fault', () => {
     ['state-lost', 'State is lost: all()'],
     ['twin', 'Billing runs twice'],
   ] as const)
-    assert.equal(judge(headlines[kind]!.history()).failures[0]?.headline, expected);
+    assert.equal(judge(failureCases[kind]!.history()).failures[0]?.headline, expected);
 });

@@ -2,22 +2,22 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { sourceLinks } from '../../cli/src/drill/links';
-import { scaleOf, spread } from '../../core/picture/scale';
+import { scaleOf, spreadApart } from '../../core/picture/scale';
 import type { Row, Scene } from '../../core/picture/types';
 import { htmlOf } from '../../lab/drill/picture/document';
 import { pictureOf } from '../../lab/drill/picture/picture';
 import type { DrillEvent } from '../../lab/history/drill';
 import {
   boot,
-  holding,
-  leads,
+  leaderLook,
   links,
   look,
+  lookWithNames,
   lostGames,
+  mnesiaStaysSplit,
   node,
   type Story,
   scenario,
-  staysSplit,
   storyOf,
   twoLeaders,
 } from '../support/drill-stories';
@@ -31,7 +31,7 @@ const rowOf = (scene: Scene, label: string, title: string) =>
 const sceneWith = (...events: DrillEvent[]) => firstScene(storyOf([scenario(0, 'kill'), ...boot('abc'), ...events, look(9000, {})]));
 const blamedOf = ({ summaries }: Scene) =>
   summaries.flatMap(({ title, spans }) => spans.flatMap(({ kind, isBlamed }) => (isBlamed ? [`${title} ${kind}`] : [])));
-const job = (label: string) => holding(label, 'Shop.Job', [':job']);
+const job = (label: string) => lookWithNames(label, 'Shop.Job', [':job']);
 
 test('a two-leader failure shows its scenario, with lanes grouped by side of the cut and both leaders', () => {
   const picture = draw(twoLeaders());
@@ -95,7 +95,7 @@ test('a name whose holder was killed shows no holder until a takeover, even if a
 });
 
 test("a frozen node keeps its role, a holder's normal exit leaves no gap, and a process that lost its name is drawn as a twin", () => {
-  const frozen = sceneWith(look(2000, { a: leads('a') }), node(3000, 'a', 'frozen'), look(5000, { b: leads('b') }));
+  const frozen = sceneWith(look(2000, { a: leaderLook('a') }), node(3000, 'a', 'frozen'), look(5000, { b: leaderLook('b') }));
   assert.equal(spansOf(frozen.summaries[0])?.at(-1), '5000-9000 many 2 at once: a, b');
   const report = { kind: 'holder-down', pid: 'a/:job', reason: ':normal' } as const;
   const finished = sceneWith(look(2000, { a: job('a') }), { at: 3000, type: 'report', node: 'a', report }, look(3100, { a: {} }));
@@ -109,7 +109,7 @@ test("a frozen node keeps its role, a holder's normal exit leaves no gap, and a 
 });
 
 test('membership views, observed values, invariants and blocked calls are shown per node', () => {
-  const scene = firstScene(staysSplit());
+  const scene = firstScene(mnesiaStaysSplit());
   assert.deepEqual(
     scene.summaries.map((row) => `${row.title}: ${row.spans.at(-1)?.label}`),
     ['stock is never negative: false on a', 'Shop.Sync calls: blocked on a, b', 'Mnesia: nodes disagree', 'observed: nodes disagree'],
@@ -140,7 +140,7 @@ test('hundreds of alternating states are merged into at most 100 spans that stil
     const at = 2000 + 15 * index;
     const outcome = index % 2 ? 'acknowledged' : 'indeterminate';
     return [
-      look(at, { a: index % 2 ? leads('a') : {} }),
+      look(at, { a: index % 2 ? leaderLook('a') : {} }),
       { at, type: 'write', since: at - 1, node: 'a', value: index, outcome },
       { at, type: 'report', node: 'a', report: { kind: 'crash', module: 'Shop.Job', reason: 'boom' } },
     ];
@@ -154,7 +154,7 @@ test('hundreds of alternating states are merged into at most 100 spans that stil
 });
 
 test('of many modules, the one that failed is drawn first, and the rest are counted', () => {
-  const all = Array.from({ length: 40 }, (_, index) => holding('a', `Shop.M${index}`, [`:n${index}`]));
+  const all = Array.from({ length: 40 }, (_, index) => lookWithNames('a', `Shop.M${index}`, [`:n${index}`]));
   const together = { names: all.flatMap(({ names }) => names), processes: Object.assign({}, ...all.map(({ processes }) => processes)) };
   const names = together.names.filter(({ name }) => name !== ':n31');
   const scene = sceneWith(
@@ -177,7 +177,7 @@ test('the time axis compresses long waits, and simultaneous markers are spread a
     [0, 20_000, 50_000].map((at) => Math.round(scale.percent(at))),
     [0, 69, 100],
   );
-  assert.deepEqual(spread([0, 0, 50, 50, 50, 99, 100], 5), [0, 5, 45, 50, 55, 95, 100]);
+  assert.deepEqual(spreadApart([0, 0, 50, 50, 50, 99, 100], 5), [0, 5, 45, 50, 55, 95, 100]);
 });
 
 test('the picture renders for an immediately interrupted drill and for no drills', () => {
@@ -210,7 +210,7 @@ test('in GitHub or GitLab CI, the picture links to source lines at the commit', 
 });
 
 test('a truncated registry name keeps its key', () => {
-  const agent = holding('a', 'Shop.Agent', ['{Shop.DistributedRegistry, "agent1"}']);
+  const agent = lookWithNames('a', 'Shop.Agent', ['{Shop.DistributedRegistry, "agent1"}']);
   const html = htmlOf([draw(storyOf([scenario(0, 'kill'), ...boot('abc'), look(5000, { a: agent }), look(9000, {})]))]);
   assert.match(html, />…\w+Registry, (?:"|&quot;|&#34;)agent1(?:"|&quot;|&#34;)\}<\/text>/);
 });

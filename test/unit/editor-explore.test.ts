@@ -1,7 +1,7 @@
 /** Tests the arguments that the editor passes to `drill --explore`, and the function list that it shows for confirmation. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { listingOf, parseSurvey } from '../../client/src/drill/survey';
+import { listingOf, parseExploreList } from '../../client/src/drill/survey';
 import { argumentsOf } from '../../client/src/lab/settings';
 
 test('exploration flags in the settings apply only to a run that already has `--explore`', () => {
@@ -25,5 +25,5 @@ test('only unconfirmed functions are listed, and a truncated list gives the numb
 });
 
 test('parseSurvey returns undefined for unrelated output', () => {
-  for (const text of ['', 'Usage: netsplit drill', 'null', '{"findings":[]}']) assert.equal(parseSurvey(text), undefined);
+  for (const text of ['', 'Usage: netsplit drill', 'null', '{"findings":[]}']) assert.equal(parseExploreList(text), undefined);
 });

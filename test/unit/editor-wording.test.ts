@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { flagsOfCommands } from '../../cli/src/options/known-names';
-import { inEditorWords } from '../../client/src/lab/events';
+import { rewordEventForEditor } from '../../client/src/lab/events';
 import { settingsOf } from '../../client/src/lab/settings';
 import { verifyArguments, verifyVariables } from '../../client/src/verify/settings';
 import { haveAllFilesPassed, type VerifyReport, verificationOf } from '../../client/src/verify/verdict';
-import { inEditor, type Run, ways } from '../../client/webview/wording';
+import { flagEquivalents, type MessageSource, rewordForEditor } from '../../client/webview/wording';
 import { judge } from '../../lab/drill/judge';
 import { pictureOf } from '../../lab/drill/picture/picture';
-import { headlines } from '../support/drill-headlines';
+import { failureCases } from '../support/drill-headlines';
 import { messagesIn } from '../support/messages';
 import { declaredSettings } from '../support/settings';
 
@@ -29,7 +29,7 @@ test('every flag in a lab message has an editor wording', () => {
     if (file.endsWith('/next-command.ts')) return [];
     const own = tools.filter((tool) => file.includes(tool));
     return (own.length === 1 ? own : tools).flatMap((tool) => {
-      const shown = inEditor(text, tool);
+      const shown = rewordForEditor(text, tool);
       return flagsIn(shown, tool).length > 0 || command.test(shown) ? [`${file}: ${shown}`] : [];
     });
   });
@@ -41,7 +41,7 @@ test('every flag in a diagnosis, the wizard or a rule page has an editor wording
   const messages = [...['doctor', 'design/decide', 'design/evaluate', 'client/src', 'core/teach'].flatMap(messagesIn), ...pages];
   const left = messages.flatMap(({ file, text }) => {
     const tool = tools.find((each) => file.startsWith(`${each}-`));
-    const shown = inEditor(text, tool);
+    const shown = rewordForEditor(text, tool);
     // Other programs have flags with the same names, so ignore code spans that hold a whole command.
     const isAdvised = file.startsWith('doctor') && flagsIn(shown.replace(/`[^-`][^`]*`/g, ''), 'doctor').length > 0 && /\.$/.test(shown);
     return command.test(shown) || isAdvised || (tool && flagsIn(shown, tool).length > 0) ? [`${file}: ${shown}`] : [];
@@ -50,16 +50,16 @@ test('every flag in a diagnosis, the wizard or a rule page has an editor wording
 });
 
 test("in the editor, a drill's result and picture contain no flags, for every kind of failure", () => {
-  for (const headline of Object.values(headlines)) {
+  for (const headline of Object.values(failureCases)) {
     const history = headline.history();
     const result = judge(history);
     const event = { type: 'finished', scenario: { ...result, picture: pictureOf(history, result) } } as never;
-    assert.doesNotMatch(JSON.stringify(inEditorWords(event, { tool: 'drill', args: [] })), /--[a-z]/);
+    assert.doesNotMatch(JSON.stringify(rewordEventForEditor(event, { tool: 'drill', args: [] })), /--[a-z]/);
   }
 });
 
 test('a flag is reworded as a drill or race file option, a setting or an editor command', () => {
-  const cases: readonly (readonly [Run | undefined, string, string])[] = [
+  const cases: readonly (readonly [MessageSource | undefined, string, string])[] = [
     ['drill', 'It waited 12.1 s. Use --settle to wait longer.', 'It waited 12.1 s. Use `settle` in a drill file to wait longer.'],
     ['drill', 'Not watched: state. Use --observe and --write.', 'Not watched: state. Use `observe` and `write` in a drill file.'],
     ['drill', 'Try --scenario boot-together --repeat 10.', 'Try `scenarios [:boot_together]` and `repeat 10` in a drill file.'],
@@ -76,7 +76,7 @@ test('a flag is reworded as a drill or race file option, a setting or an editor 
     ['tests', '--from-tests runs mix test.', '“Race the calls from the tests” runs mix test.'],
     [undefined, 'Run the script of `netsplit doctor --probe` there.', 'Run the script of “Copy the probe” there.'],
   ];
-  for (const [run, text, shown] of cases) assert.equal(inEditor(text, run), shown);
+  for (const [run, text, shown] of cases) assert.equal(rewordForEditor(text, run), shown);
 });
 
 test("the user's own text and the flags of other programs are not reworded", () => {
@@ -89,18 +89,21 @@ test("the user's own text and the flags of other programs are not reworded", () 
     'The setup fails.\n\n    Pass --nodes 3.',
     'a--nodes',
   ])
-    assert.equal(inEditor(text, 'drill'), text);
+    assert.equal(rewordForEditor(text, 'drill'), text);
   const own = 'Use --settle to wait longer.';
   const failure = { message: own, steps: [{ text: own }], details: [`Shop crashed on node a: Wrong. ${own}`, own] };
   const event = (details: readonly string[], notes: readonly string[]) =>
     ({ type: 'finished', scenario: { name: own, notes, failures: [{ ...failure, details }] } }) as never;
-  const shown = inEditor(own, 'drill');
-  assert.deepEqual(inEditorWords(event(failure.details, [own]), { tool: 'drill', args: [] }), event([failure.details[0]!, shown], [shown]));
+  const shown = rewordForEditor(own, 'drill');
+  assert.deepEqual(
+    rewordEventForEditor(event(failure.details, [own]), { tool: 'drill', args: [] }),
+    event([failure.details[0]!, shown], [shown]),
+  );
 });
 
 test('an invalid-value error names the flag or the setting, whichever the user wrote', () => {
   const errorWith = (...args: string[]) =>
-    inEditorWords({ type: 'error', message: '`--max-rows` must be a number.' }, { tool: 'race', args });
+    rewordEventForEditor({ type: 'error', message: '`--max-rows` must be a number.' }, { tool: 'race', args });
   assert.deepEqual(errorWith('--max-rows', 'x'), { type: 'error', message: '`--max-rows` must be a number.' });
   assert.deepEqual(errorWith('--max-rows=x'), { type: 'error', message: 'the setting `netsplit.race.maxRows` must be a number.' });
 });
@@ -108,7 +111,7 @@ test('an invalid-value error names the flag or the setting, whichever the user w
 test('each setting that is advised exists, needs a trusted workspace, and is passed as its flag', () => {
   const { capabilities } = JSON.parse(readFileSync('package.json', 'utf8'));
   for (const tool of tools) {
-    for (const [flag, { setting }] of Object.entries(ways[tool])) {
+    for (const [flag, { setting }] of Object.entries(flagEquivalents[tool])) {
       if (!setting) continue;
       assert.ok(declaredSettings[`netsplit.${setting}`] && flagsOfCommands[tool]?.includes(flag), flag);
       assert.ok(capabilities.untrustedWorkspaces.restrictedConfigurations.includes(`netsplit.${setting}`), setting);

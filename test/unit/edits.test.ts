@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { noSources, type Sources } from '../../core/analysis/sources/project-sources';
+import { emptySources, type Sources } from '../../core/analysis/sources/project-sources';
 import { codeOf } from '../../core/analysis/summaries/project-code';
 import { createExtractor } from '../../core/elixir/extract';
 import { loadParser } from '../../core/elixir/parser';
 import { lint } from '../../core/lint/linter';
-import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
+import { applicableRulesIn, createPrefilter } from '../../core/lint/prefilter';
 import { buildProject } from '../../core/project/build';
 import { rules } from '../../core/rules/index';
 import { isLinear } from '../support/linear';
@@ -20,14 +20,14 @@ const prefilter = createPrefilter(rules);
 type Texts = Readonly<Record<string, string | undefined>>;
 
 const edited = (sources: Sources, texts: Texts): Sources => sources.with(new Map(Object.entries(texts)));
-const fresh = (texts: Texts): Sources => edited(noSources(extract), texts);
+const freshSources = (texts: Texts): Sources => edited(emptySources(extract), texts);
 
 function findingsIn(sources: Sources, paths: readonly string[], isFiltered = true) {
   const project = buildProject({ root: '', texts: new Map(), sources });
   return paths.flatMap((path) => {
     const source = sources.at(path);
     if (!source) return [];
-    const candidates = isFiltered ? speakingIn(project, source, prefilter(source.text)) : rules;
+    const candidates = isFiltered ? applicableRulesIn(project, source, prefilter(source.text)) : rules;
     const { findings, failures } = lint(source.facts(), {
       rules,
       candidates,
@@ -60,7 +60,7 @@ end`,
 end`,
 };
 
-const changing = (call: string, more = ''): Texts => ({
+const shopCallingInTransaction = (call: string, more = ''): Texts => ({
   ...shop,
   'lib/items.ex': `defmodule Shop.Items do
   use Shop.Context
@@ -82,16 +82,16 @@ function clearedAt(sources: Sources): readonly string[] {
 }
 
 test('calls are followed through aliases, imports and functions injected by `use`', () => {
-  assert.deepEqual(clearedAt(fresh(changing('Known.forget(item.id)'))), ['lib/prices.ex Cachex.del']);
-  assert.deepEqual(clearedAt(fresh(changing('forget(item.id)'))), ['lib/prices.ex Cachex.del']);
-  assert.deepEqual(clearedAt(fresh(changing('expire(item.id)'))), ['lib/context.ex Cachex.del']);
-  assert.deepEqual(clearedAt(fresh(changing('expire(item.id)', 'def expire(_), do: :ok'))), []);
+  assert.deepEqual(clearedAt(freshSources(shopCallingInTransaction('Known.forget(item.id)'))), ['lib/prices.ex Cachex.del']);
+  assert.deepEqual(clearedAt(freshSources(shopCallingInTransaction('forget(item.id)'))), ['lib/prices.ex Cachex.del']);
+  assert.deepEqual(clearedAt(freshSources(shopCallingInTransaction('expire(item.id)'))), ['lib/context.ex Cachex.del']);
+  assert.deepEqual(clearedAt(freshSources(shopCallingInTransaction('expire(item.id)', 'def expire(_), do: :ok'))), []);
 });
 
 test('an injected `import` with `only:` covers just the listed functions', () => {
   const importing = (only: string) =>
-    fresh({
-      ...changing('forget(item.id)'),
+    freshSources({
+      ...shopCallingInTransaction('forget(item.id)'),
       'lib/context.ex': shop['lib/context.ex'].replace('import Shop.Prices', `$&, only: [${only}: 1]`),
     });
   assert.equal(clearedAt(importing('forget')).length, 1);
@@ -99,7 +99,7 @@ test('an injected `import` with `only:` covers just the listed functions', () =>
 });
 
 test('callbacks are recognised through nested `use` macros and `use App, :server` dispatch', () => {
-  const sources = fresh({
+  const sources = freshSources({
     'lib/base.ex': 'defmodule Base do\n defmacro __using__(_) do\n quote do\n use GenServer\n use Base\n end\n end\nend',
     'lib/app.ex':
       'defmodule App do\n def server do\n quote do\n use Base\n end\n end\n defmacro __using__(which), do: apply(__MODULE__, which, [])\nend',
@@ -111,7 +111,7 @@ test('callbacks are recognised through nested `use` macros and `use App, :server
 });
 
 test('editing a macro invalidates its users only if the injected code changes', () => {
-  const before = fresh(changing('forget(item.id)'));
+  const before = freshSources(shopCallingInTransaction('forget(item.id)'));
   assert.equal(clearedAt(before).length, 1);
   const same = edited(before, { 'lib/context.ex': `# A comment.\n${shop['lib/context.ex']}` });
   assert.equal(same.at('lib/items.ex'), before.at('lib/items.ex'));
@@ -119,27 +119,30 @@ test('editing a macro invalidates its users only if the injected code changes', 
 });
 
 test('findings that depend on a file persist while it has a syntax error', () => {
-  const texts = changing('Shop.Prices.forget(item.id)');
-  let sources = fresh(texts);
+  const texts = shopCallingInTransaction('Shop.Prices.forget(item.id)');
+  let sources = freshSources(texts);
   for (const typed of ['"', '"a', '"ab']) {
     const broken = { 'lib/prices.ex': shop['lib/prices.ex'].replace('    price\n', `    price <> ${typed}\n`) };
     sources = edited(sources, broken);
-    assert.deepEqual(clearedAt(fresh({ ...texts, ...broken })), []);
+    assert.deepEqual(clearedAt(freshSources({ ...texts, ...broken })), []);
     assert.deepEqual(clearedAt(sources), ['lib/prices.ex Cachex.del']);
   }
 });
 
 test('files are parsed only on demand, and an edit reparses only the edited file', () => {
   const parsed = new Set<string>();
-  const texts = { ...changing('forget(Shop.Names.of(item))'), 'lib/names.ex': 'defmodule Shop.Names do\n  def of(item), do: item.id\nend' };
+  const texts = {
+    ...shopCallingInTransaction('forget(Shop.Names.of(item))'),
+    'lib/names.ex': 'defmodule Shop.Names do\n  def of(item), do: item.id\nend',
+  };
   const sources = edited(
-    noSources((path, ...rest) => parsed.add(path) && extract(path, ...rest)),
+    emptySources((path, ...rest) => parsed.add(path) && extract(path, ...rest)),
     texts,
   );
   clearedAt(sources);
   assert.ok(parsed.has('lib/prices.ex') && !parsed.has('lib/names.ex'));
   parsed.clear();
-  clearedAt(edited(sources, { 'lib/items.ex': changing('forget(item.id)')['lib/items.ex'] }));
+  clearedAt(edited(sources, { 'lib/items.ex': shopCallingInTransaction('forget(item.id)')['lib/items.ex'] }));
   assert.deepEqual([...parsed], ['lib/items.ex']);
 });
 
@@ -155,7 +158,7 @@ for (const [directive, call] of [
 ]) {
   test(`callees and callers are resolved after ${directive}`, () => {
     const kept = 'defmodule Shop.Items.Kept do\n  def drop(id), do: Cachex.del(:items, id)\nend';
-    const sources = fresh({ ...changing(`${call}(item.id)`, directive), 'lib/kept.ex': kept });
+    const sources = freshSources({ ...shopCallingInTransaction(`${call}(item.id)`, directive), 'lib/kept.ex': kept });
     assert.deepEqual(clearedAt(sources), ['lib/kept.ex Cachex.del']);
     assert.equal(codeOf(sources).filesCalling({ module: 'Shop.Items.Kept', name: 'drop', isPrivate: false }).length, 2);
   });
@@ -166,7 +169,7 @@ const macro = (name: string, quoted: string): string =>
 
 test('a macro is not reparsed for each `use` in other macros', () => {
   let read = 0;
-  const counting = noSources((...given) => {
+  const counting = emptySources((...given) => {
     read++;
     return extract(...given);
   });
@@ -179,12 +182,14 @@ test('a macro is not reparsed for each `use` in other macros', () => {
 
 test('a macro is found even if a comment in another file contains its `defmodule` line', () => {
   const base = `# defmodule Shop.Context do\n${macro('Shop.Base', '')}`;
-  assert.deepEqual(clearedAt(fresh({ ...changing('forget(item.id)'), 'lib/base.ex': base })), ['lib/prices.ex Cachex.del']);
+  assert.deepEqual(clearedAt(freshSources({ ...shopCallingInTransaction('forget(item.id)'), 'lib/base.ex': base })), [
+    'lib/prices.ex Cachex.del',
+  ]);
 });
 
 test('the search for a module name uses linear-time patterns and accepts regex metacharacters', (t) => {
   const text = `${'\n'.repeat(1000)}# Stock`;
-  const code = codeOf(fresh({ 'lib/a.ex': text }));
+  const code = codeOf(freshSources({ 'lib/a.ex': text }));
   // Not `RegExp.prototype.exec`: once that has been replaced, V8 runs every pattern of the process on a slow path.
   const { mock } = t.mock.method(globalThis, 'RegExp');
   const isNamed = code.isNamedElsewhere('Stock');
@@ -201,20 +206,20 @@ test('the search for a module name uses linear-time patterns and accepts regex m
 });
 
 test('a module lookup returns a file once, even if several of its modules share the last name segment', () => {
-  const sources = fresh({ 'lib/a.ex': ['A', 'B'].map((name) => `defmodule ${name} do\n defmodule State do\n end\nend\n`).join('') });
+  const sources = freshSources({ 'lib/a.ex': ['A', 'B'].map((name) => `defmodule ${name} do\n defmodule State do\n end\nend\n`).join('') });
   assert.equal(sources.homesOf('A.State').length, 1);
   assert.equal(sources.homesEndingIn('State', () => true).length, 1);
 });
 
 test('an unused text search is evicted from the cache after many edits', () => {
-  let sources = fresh(shop);
+  let sources = freshSources(shop);
   sources.where({ name: 'half a name', testFor: () => () => true });
   for (let edit = 0; edit < 200; edit++) sources = edited(sources, { 'lib/typed.ex': `${edit}` });
   assert.equal(sources.where({ name: 'half a name', testFor: () => () => false }).length, 0);
 });
 
 test('the attributes of a file are searched once, not for each function', (t) => {
-  const code = codeOf(fresh({ 'lib/a.ex': 'defmodule A do\n @limit 1\n def f, do: g()\n def g, do: 1\nend' }));
+  const code = codeOf(freshSources({ 'lib/a.ex': 'defmodule A do\n @limit 1\n def f, do: g()\n def g, do: 1\nend' }));
   const word = /Repo/;
   const { mock } = t.mock.method(word, 'test');
   assert.equal(code.mayReach('A.f', word, 1), false);
@@ -228,10 +233,10 @@ function exampleOf(name: string): Texts {
 
 for (const name of ['board', 'inventory', 'tickets']) {
   test(`random edits of ${name} give the findings of a fresh run, in another order and without the prefilter`, () => {
-    const original = { ...exampleOf(name), ...changing('forget(item.id)') };
+    const original = { ...exampleOf(name), ...shopCallingInTransaction('forget(item.id)') };
     const [texts, paths, random] = [{ ...original }, Object.keys(original), randomFrom(name.length)];
     const seen = new Set<string>();
-    let sources = fresh(texts);
+    let sources = freshSources(texts);
     for (let round = 0; round < 8; round++) {
       for (let edit = 0; edit < 6; edit++) {
         const path = paths[random(paths.length)] ?? '';
@@ -245,7 +250,7 @@ for (const name of ['board', 'inventory', 'tickets']) {
       }
       const told = (findings: readonly object[]) => findings.map((finding) => JSON.stringify(finding)).sort();
       const kept = told(findingsIn(sources, paths));
-      assert.deepEqual(kept, told(findingsIn(fresh(texts), [...paths].reverse(), false)));
+      assert.deepEqual(kept, told(findingsIn(freshSources(texts), [...paths].reverse(), false)));
       seen.add(kept.join());
     }
     assert.ok(seen.size > 2, 'The edits change the findings.');
@@ -254,7 +259,7 @@ for (const name of ['board', 'inventory', 'tickets']) {
 
 test('each snapshot while typing has the findings of a fresh run, even if queried after a later edit', () => {
   const texts: Record<string, string | undefined> = {
-    ...changing('Shop.Stock.drop(item.id)'),
+    ...shopCallingInTransaction('Shop.Stock.drop(item.id)'),
     'lib/stock.ex': 'defmodule Shop.Stock do\n  def drop(id), do: Shop.Typed.drop(id)\nend',
     'lib/rates.ex': `defmodule Shop.Rates do
   def get(id), do: Cachex.fetch(:rates, id, fn -> Shop.Repo.get(Shop.Rate, id) end)
@@ -286,12 +291,12 @@ end`,
     typedAs('Cachex.del(:prices, id)', 'Other'),
     clearing,
   ];
-  const expected = typed.map((file) => told(fresh({ ...texts, ...file })));
+  const expected = typed.map((file) => told(freshSources({ ...texts, ...file })));
   assert.equal(new Set(expected.map(String)).size, 3);
   for (const isLate of [false, true]) {
     let before: Sources | undefined;
     for (const [at, file] of typed.entries()) {
-      const sources = edited(before ?? fresh(texts), file);
+      const sources = edited(before ?? freshSources(texts), file);
       if (before && isLate) assert.deepEqual(told(before), expected[at - 1]);
       if (!isLate || at % 2 === 1) assert.deepEqual(told(sources), expected[at]);
       before = sources;
@@ -300,7 +305,7 @@ end`,
 });
 
 test('results that do not depend on the edited file stay cached across keystrokes', () => {
-  const first = edited(fresh(shop), { 'lib/typed.ex': 'defmodule Typed do\n  def f, do: 1\nend' });
+  const first = edited(freshSources(shop), { 'lib/typed.ex': 'defmodule Typed do\n  def f, do: 1\nend' });
   const before = codeOf(first).functionsOf('Shop.Prices');
   const second = edited(first, { 'lib/typed.ex': 'defmodule Typed do\n  def f, do: 12\nend' });
   assert.equal(codeOf(second).functionsOf('Shop.Prices'), before);
@@ -325,7 +330,7 @@ test('an incremental parse gives the same syntax tree as a full parse', async ()
 
 test('`mentions` stays correct as keystrokes complete and break a word', () => {
   const around = (typed: string): Texts => ({ 'lib/a.ex': `${'# A line.\n'.repeat(200)}Ca${typed}ex${'\n# A line.'.repeat(200)}` });
-  let sources = fresh(around(''));
+  let sources = freshSources(around(''));
   for (const typed of ['c', 'ch', 'cxh', 'ch', '']) {
     sources = edited(sources, around(typed));
     assert.equal(codeOf(sources).mentions('Cachex'), typed === 'ch');
@@ -335,7 +340,7 @@ test('`mentions` stays correct as keystrokes complete and break a word', () => {
 test('a thousand `use`s do not read their macro a thousand times', () => {
   for (const head of ['_', ':other']) {
     let read = 0;
-    const counting = noSources((...source) => {
+    const counting = emptySources((...source) => {
       read++;
       return extract(...source);
     });

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
-import { folded } from '../../core/lint/causes';
+import { mergeByCause } from '../../core/lint/causes';
 import { lint } from '../../core/lint/linter';
 import { rules } from '../../core/rules';
 import { parsedProject } from '../support/project';
@@ -12,7 +12,7 @@ const extract = await createExtractor();
 const elections = rules.filter(({ id }) => /^(?:election-|leader-)/.test(id));
 
 /** Returns the findings, the ids of their rules, and the source text of the guards that suppressed other findings. */
-function judge(body: string, other: string) {
+function lintElection(body: string, other: string) {
   const file = extract('lib/chief.ex', `defmodule Chief do\nuse GenServer\n${body}\nend`);
   const facts = [file, extract('lib/other.ex', `defmodule Other do\n${other}\nend`)];
   const context = { rpcWrappers: [], project: parsedProject({ facts }) };
@@ -25,46 +25,47 @@ function judge(body: string, other: string) {
 
 const claim = '{:noreply, %{state | role: :leader}}';
 const onLoss = (code: string, rest = '') => `def handle_info({:nodedown, _}, state) do\n${code}\nend\n${rest}`;
-const when = (condition: string, rest = '') => onLoss(`if ${condition}, do: ${claim}, else: {:noreply, %{state | role: :follower}}`, rest);
+const takeoverIf = (condition: string, rest = '') =>
+  onLoss(`if ${condition}, do: ${claim}, else: {:noreply, %{state | role: :follower}}`, rest);
 const majority = 'length(Node.list()) + 1 > div(@size, 2)';
 const tryLock = '"SELECT pg_try_advisory_lock(1)"';
 
 /** `guard` is the start of the code reported as the guard. For a guard inside a wrapper, that is the call to the wrapper. */
 const guarded: readonly (readonly [name: string, guard: string, body: string, other?: string])[] = [
-  ['a comparison', majority, when(majority)],
-  ['a predicate of any name', majority, when('fine?()', `defp fine?, do: ${majority}`)],
+  ['a comparison', majority, takeoverIf(majority)],
+  ['a predicate of any name', majority, takeoverIf('fine?()', `defp fine?, do: ${majority}`)],
   [
     'replies to a multicall',
     'length(up) >= 2',
-    when('fine?()', 'defp fine? do\n{up, _} = GenServer.multi_call(@all, V, :ping, 500)\nlength(up) >= 2\nend'),
+    takeoverIf('fine?()', 'defp fine? do\n{up, _} = GenServer.multi_call(@all, V, :ping, 500)\nlength(up) >= 2\nend'),
   ],
   [
     'replies to single calls',
     'n >= @needed',
-    when('fine?()', 'defp fine? do\nn = Enum.count(@all, &(:rpc.call(&1, V, :ping, [], 500) == :pong))\nn >= @needed\nend'),
+    takeoverIf('fine?()', 'defp fine? do\nn = Enum.count(@all, &(:rpc.call(&1, V, :ping, [], 500) == :pong))\nn >= @needed\nend'),
   ],
-  ['the process dictionary', majority, when('Process.get(:fine)', `def refresh, do: Process.put(:fine, ${majority})`)],
-  ['a predicate that branches', 'fine()', when('fine() == :ok', `defp fine, do: if(${majority}, do: :ok, else: :error)`)],
-  ['another module', majority, when('Other.fine?()'), `def fine?, do: ${majority}`],
-  ['an import', majority, `import Other, only: [fine?: 0]\n${when('fine?()')}`, `def fine?, do: ${majority}`],
+  ['the process dictionary', majority, takeoverIf('Process.get(:fine)', `def refresh, do: Process.put(:fine, ${majority})`)],
+  ['a predicate that branches', 'fine()', takeoverIf('fine() == :ok', `defp fine, do: if(${majority}, do: :ok, else: :error)`)],
+  ['another module', majority, takeoverIf('Other.fine?()'), `def fine?, do: ${majority}`],
+  ['an import', majority, `import Other, only: [fine?: 0]\n${takeoverIf('fine?()')}`, `def fine?, do: ${majority}`],
   [
     'a majority from another module',
     'div(@size, 2) + 1',
-    when('length(state.acks) >= Other.needed()'),
+    takeoverIf('length(state.acks) >= Other.needed()'),
     'def needed, do: div(@size, 2) + 1',
   ],
   [
     'the reply of a server',
     majority,
-    when('Other.fine?()'),
+    takeoverIf('Other.fine?()'),
     `use GenServer
      def fine?, do: GenServer.call(__MODULE__, :fine)
      def handle_call(:fine, _, s), do: {:reply, s.fine, s}
      def handle_info(_, s), do: {:noreply, %{s | fine: ${majority}}}`,
   ],
-  ['a field of the state', majority, when('state.fine', `def handle_cast(_, s), do: {:noreply, %{s | fine: ${majority}}}`)],
-  ['an advisory lock', tryLock, when('Other.mine?()'), `def mine?, do: Shop.Repo.query!(${tryLock}).rows == [[true]]`],
-  ['SET NX', '"NX"', when('Redix.command(:redis, ["SET", "k", "v", "NX"]) == {:ok, "OK"}')],
+  ['a field of the state', majority, takeoverIf('state.fine', `def handle_cast(_, s), do: {:noreply, %{s | fine: ${majority}}}`)],
+  ['an advisory lock', tryLock, takeoverIf('Other.mine?()'), `def mine?, do: Shop.Repo.query!(${tryLock}).rows == [[true]]`],
+  ['SET NX', '"NX"', takeoverIf('Redix.command(:redis, ["SET", "k", "v", "NX"]) == {:ok, "OK"}')],
   ['a counted update', 'Shop.Repo.update_all', onLoss(`{1, _} = Shop.Repo.update_all(free(), set: [by: "me"])\n${claim}`)],
   [
     'a unique row',
@@ -107,7 +108,7 @@ const guarded: readonly (readonly [name: string, guard: string, body: string, ot
     onLoss(`:ok = Other.take()\n${claim}`),
     'def take, do: with({1, _} <- Shop.Repo.update_all(free(), set: [by: "me"]), do: :ok)',
   ],
-  ['a dependency', 'Vendor.Lease.take', when('Vendor.Lease.take(:chief)')],
+  ['a dependency', 'Vendor.Lease.take', takeoverIf('Vendor.Lease.take(:chief)')],
   [
     'the user of a pick',
     majority,
@@ -118,7 +119,7 @@ const guarded: readonly (readonly [name: string, guard: string, body: string, ot
 
 for (const [name, guard, body, other = ''] of guarded) {
   test(`an election is guarded by ${name}`, () => {
-    const { reported, guards } = judge(body, other);
+    const { reported, guards } = lintElection(body, other);
     assert.deepEqual(
       reported.filter((id) => id !== 'leader-never-steps-down'),
       [],
@@ -128,25 +129,25 @@ for (const [name, guard, body, other = ''] of guarded) {
 }
 
 const unguarded: readonly (readonly [name: string, body: string, other?: string])[] = [
-  ['a predicate that is only named for it', when('has_quorum?()', 'defp has_quorum?, do: true')],
-  ['a module that is only named for it', when('Other.lock_ok?()'), 'def lock_ok?, do: Application.get_env(:shop, :enabled)'],
-  ['a query that decides', when('Shop.Repo.exists?(Shop.Route)')],
-  ['half of a timeout', when('System.monotonic_time() - state.at > div(@timeout, 2)')],
+  ['a predicate that is only named for it', takeoverIf('has_quorum?()', 'defp has_quorum?, do: true')],
+  ['a module that is only named for it', takeoverIf('Other.lock_ok?()'), 'def lock_ok?, do: Application.get_env(:shop, :enabled)'],
+  ['a query that decides', takeoverIf('Shop.Repo.exists?(Shop.Route)')],
+  ['half of a timeout', takeoverIf('System.monotonic_time() - state.at > div(@timeout, 2)')],
   ['a lock whose result is dropped', onLoss(`:global.set_lock({:chief, self()}, Node.list(), 0)\n${claim}`)],
-  ['a lock of this node', when(':global.set_lock({:chief, self()}, [node()], 0)')],
+  ['a lock of this node', takeoverIf(':global.set_lock({:chief, self()}, [node()], 0)')],
   ['a check that is only logged', onLoss(`unless ${majority}, do: Logger.warning("minority")\n${claim}`)],
   ['a check on another way', `${onLoss(claim)}\ndef handle_info(:timeout, state), do: if(${majority}, do: ${claim})`],
   ['a check that is only shown', onLoss(claim, `def handle_call(:status, _, s), do: {:reply, {s.role, ${majority}}, s}`)],
 ];
 
 for (const [name, body, other = ''] of unguarded) {
-  test(`an election is not guarded by ${name}`, () => assert.ok(judge(body, other).reported.includes('election-without-quorum')));
+  test(`an election is not guarded by ${name}`, () => assert.ok(lintElection(body, other).reported.includes('election-without-quorum')));
 }
 
 test('takeovers of one role fold into one finding, and those of two roles into two', () => {
   const folds = (first: string, second: string) => {
     const takeover = (message: string, key: string) => `def handle_info(${message}, s), do: {:noreply, %{s | ${key}: node()}}`;
-    return folded(judge(`${takeover(':timeout', first)}\n${takeover('{:nodedown, _}', second)}`, '').findings).length;
+    return mergeByCause(lintElection(`${takeover(':timeout', first)}\n${takeover('{:nodedown, _}', second)}`, '').findings).length;
   };
   assert.equal(folds('leader', 'leader'), 1);
   assert.equal(folds('mail_leader', 'cache_leader'), 2);
@@ -154,7 +155,7 @@ test('takeovers of one role fold into one finding, and those of two roles into t
 
 test('a takeover by the lowest node is one finding', () => {
   for (const first of ['node() == Enum.min([node() | Node.list()])', 'Enum.all?(Node.list(), &(&1 > node()))']) {
-    assert.deepEqual(judge(when('first?()', `defp first?, do: ${first}`), '').reported, ['election-without-quorum']);
+    assert.deepEqual(lintElection(takeoverIf('first?()', `defp first?, do: ${first}`), '').reported, ['election-without-quorum']);
   }
 });
 
@@ -183,8 +184,8 @@ const defects: readonly (readonly [rule: string, body: (line: string) => string]
 for (const line of unrelated) {
   test(`unrelated code does not suppress an election finding: ${line}`, () => {
     for (const [rule, body] of defects) {
-      assert.deepEqual(judge(body(line), '').reported, [rule], body(line));
-      assert.deepEqual(judge(`${body('')}\ndef other(state) do\n${line}\nend`, '').reported, [rule], body(''));
+      assert.deepEqual(lintElection(body(line), '').reported, [rule], body(line));
+      assert.deepEqual(lintElection(`${body('')}\ndef other(state) do\n${line}\nend`, '').reported, [rule], body(''));
     }
   });
 }
@@ -192,12 +193,12 @@ for (const line of unrelated) {
 test('a state machine clause that is already in the leader state is not a takeover', () => {
   const onTimeout = (state: string) =>
     `def ${state}(:info, :election_timeout, data) do\nsend_append_entries(data)\n{:next_state, :leader, data}\nend\ndefp send_append_entries(data), do: data`;
-  assert.deepEqual(judge(onTimeout('leader'), '').reported, []);
-  assert.deepEqual(judge(onTimeout('follower'), '').reported, ['election-without-quorum']);
+  assert.deepEqual(lintElection(onTimeout('leader'), '').reported, []);
+  assert.deepEqual(lintElection(onTimeout('follower'), '').reported, ['election-without-quorum']);
 });
 
 test('neither the length of a single reply nor a majority stored under another key counts as a guard', () => {
-  const otherKey = when('Process.get(:ready)', `def refresh, do: Process.put(:fine, ${majority})`);
-  for (const body of [when('length(:rpc.call(@peer, Jobs, :all, [], 500)) >= 2'), otherKey])
-    assert.deepEqual(judge(body, '').reported, ['election-without-quorum']);
+  const otherKey = takeoverIf('Process.get(:ready)', `def refresh, do: Process.put(:fine, ${majority})`);
+  for (const body of [takeoverIf('length(:rpc.call(@peer, Jobs, :all, [], 500)) >= 2'), otherKey])
+    assert.deepEqual(lintElection(body, '').reported, ['election-without-quorum']);
 });

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { decodeText, encodeText } from '../../core/text/encoding';
 
 const text = 'name: "café 😀"\r\nreplicas: 3\n';
-const saved = {
+const bytesByEncoding = {
   'utf-8': Buffer.from(text),
   'utf-8-bom': Buffer.from(`\uFEFF${text}`),
   'utf-16le': Buffer.from(text, 'utf16le'),
@@ -14,7 +14,7 @@ const saved = {
 };
 
 test('UTF-8 and UTF-16 are decoded, with and without a byte order mark', () => {
-  for (const [encoding, bytes] of Object.entries(saved)) assert.deepEqual(decodeText(bytes), { text, encoding });
+  for (const [encoding, bytes] of Object.entries(bytesByEncoding)) assert.deepEqual(decodeText(bytes), { text, encoding });
   assert.deepEqual(decodeText(Buffer.alloc(0)), { text: '', encoding: 'utf-8' });
 });
 
@@ -22,8 +22,8 @@ test('other encodings and binary data are rejected with a reason', () => {
   for (const [bytes, reason] of [
     [Buffer.from('a\nb\n# café\nc\n', 'latin1'), 'not UTF-8 (invalid byte on line 3)'],
     [Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'UTF-32, not UTF-8 or UTF-16'],
-    [saved['utf-16le-bom'].subarray(0, -1), 'not valid UTF-16'],
-    [saved['utf-16be-bom'].subarray(0, -1), 'not valid UTF-16'],
+    [bytesByEncoding['utf-16le-bom'].subarray(0, -1), 'not valid UTF-16'],
+    [bytesByEncoding['utf-16be-bom'].subarray(0, -1), 'not valid UTF-16'],
     [Buffer.from('text\0with a NUL.'), 'binary'],
     [Buffer.from([0x61, 0, 1, 0, 2, 0, 0x62, 0]), 'binary'],
   ] as const)

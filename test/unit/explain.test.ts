@@ -13,7 +13,7 @@ const sample = rule('sample-rule', {
   fixable: 'unsafe',
 });
 
-const written = dedent(`
+const samplePageText = dedent(`
     # sample-rule
 
     Remote call without a timeout.
@@ -90,11 +90,11 @@ const written = dedent(`
 
     - <https://www.erlang.org/doc/>
   `);
-const { page, cases } = readPage('sample.md', written);
+const { page, cases } = readPage('sample.md', samplePageText);
 
 test('a rule page round-trips through readPage and explain, and yields its rationale, references and cases', () => {
-  assert.equal(explain(sample, page, pageMarker), `${written}\n`);
-  assert.equal(explain(sample, page), `${written.replace(`${pageMarker}\n\n`, '')}\n`);
+  assert.equal(explain(sample, page, pageMarker), `${samplePageText}\n`);
+  assert.equal(explain(sample, page), `${samplePageText.replace(`${pageMarker}\n\n`, '')}\n`);
   assert.equal(page.rationale, 'It waits.\n\nThen it waits\nsome more.');
   assert.deepEqual(page.references, ['https://www.erlang.org/doc/']);
   assert.deepEqual(
@@ -114,7 +114,7 @@ test('a rule page round-trips through readPage and explain, and yields its ratio
 });
 
 test('a page reads the same with a byte order mark and CRLF', () => {
-  assert.deepEqual(readPage('sample.md', `\uFEFF${written.replaceAll('\n', '\r\n')}`), { page, cases });
+  assert.deepEqual(readPage('sample.md', `\uFEFF${samplePageText.replaceAll('\n', '\r\n')}`), { page, cases });
 });
 
 test('a malformed rule page or case file throws with its line number instead of skipping cases', () => {
@@ -128,8 +128,11 @@ test('a malformed rule page or case file throws with its line number instead of 
     [`## A\n\nReported:${code}And:${code}`, /a\.md:11: “And” follows/],
   ] as const)
     assert.throws(() => readCases('a.md', text), error);
-  assert.throws(() => readPage('a.md', written.replace(pageMarker, '')), /a\.md:1: Put this line above the reason/);
-  assert.throws(() => readPage('a.md', written.replace(/## (?:Example|More examples)/g, '## Samples')), /Add a section `## Example`/);
+  assert.throws(() => readPage('a.md', samplePageText.replace(pageMarker, '')), /a\.md:1: Put this line above the reason/);
+  assert.throws(
+    () => readPage('a.md', samplePageText.replace(/## (?:Example|More examples)/g, '## Samples')),
+    /Add a section `## Example`/,
+  );
 });
 
 test('a rule that is off by default says how to turn it on', () => {

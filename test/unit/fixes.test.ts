@@ -12,7 +12,7 @@ import { parsedProject } from '../support/project';
 const extract = await createExtractor();
 
 /** Lints the first file. Returns the rule id of each finding, and the text that each fix produces. */
-function fixed(files: Readonly<Record<string, string>>): { readonly rules: readonly string[]; readonly texts: readonly string[] } {
+function lintAndFix(files: Readonly<Record<string, string>>): { readonly rules: readonly string[]; readonly texts: readonly string[] } {
   const facts = Object.entries(files).flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, text)] : []));
   const project = parsedProject({ texts: new Map(Object.entries(files).filter(([path]) => isProjectFile(path))), facts });
   const [file] = facts;
@@ -35,7 +35,7 @@ test('a quorum check that handles ties deliberately is not reported', () => {
   end
 end
 `;
-  assert.deepEqual(fixed({ 'lib/shop/partition.ex': text }), { rules: [], texts: [] });
+  assert.deepEqual(lintAndFix({ 'lib/shop/partition.ex': text }), { rules: [], texts: [] });
 });
 
 test('a `>= half` function gets no fix if other code distinguishes it from a strict majority', () => {
@@ -51,15 +51,15 @@ test('a `>= half` function gets no fix if other code distinguishes it from a str
   end`;
   const module = (name: string, ...functions: readonly string[]) => `defmodule Shop.${name} do\n  ${functions.join('\n  ')}\nend\n`;
   const own = module('Votes', half, more('votes'), side('more?(votes, members)', 'half?(votes, members)'));
-  assert.deepEqual(fixed({ 'lib/shop/votes.ex': own }), { rules: [], texts: [] });
+  assert.deepEqual(lintAndFix({ 'lib/shop/votes.ex': own }), { rules: [], texts: [] });
 
   const rules = ['quorum-half-is-not-majority'];
   const alone = { 'lib/shop/votes.ex': module('Votes', half) };
-  assert.equal(fixed(alone).texts.length, 1);
-  assert.deepEqual(fixed({ 'lib/shop/votes.ex': module('Votes', half, more('votes')) }), { rules, texts: [] });
+  assert.equal(lintAndFix(alone).texts.length, 1);
+  assert.deepEqual(lintAndFix({ 'lib/shop/votes.ex': module('Votes', half, more('votes')) }), { rules, texts: [] });
   for (const first of ['length(votes) * 2 > length(members)', 'Enum.count(votes, & &1.yes) > Enum.count(votes, & &1.no)']) {
     const other = module('Partition', side(first, 'Shop.Votes.half?(votes, members)'));
-    assert.deepEqual(fixed({ ...alone, 'lib/shop/partition.ex': other }), { rules, texts: [] }, first);
+    assert.deepEqual(lintAndFix({ ...alone, 'lib/shop/partition.ex': other }), { rules, texts: [] }, first);
   }
 });
 
@@ -70,10 +70,10 @@ test('a :global lock id gets no fix if other code locks the same resource with a
 end
 `;
   const rules = ['global-lock-shared-requester'];
-  assert.equal(fixed({ 'lib/import.ex': text('{:clear, self()}') }).texts.length, 1);
-  assert.deepEqual(fixed({ 'lib/import.ex': text('{:import, self()}') }), { rules, texts: [] });
+  assert.equal(lintAndFix({ 'lib/import.ex': text('{:clear, self()}') }).texts.length, 1);
+  assert.deepEqual(lintAndFix({ 'lib/import.ex': text('{:import, self()}') }), { rules, texts: [] });
   const other = 'defmodule Shop.Export do\n  def run(id), do: :global.trans({:import, self()}, fn -> export(id) end)\nend\n';
-  assert.deepEqual(fixed({ 'lib/import.ex': text('{:clear, self()}'), 'lib/export.ex': other }), { rules, texts: [] });
+  assert.deepEqual(lintAndFix({ 'lib/import.ex': text('{:clear, self()}'), 'lib/export.ex': other }), { rules, texts: [] });
 });
 
 test('a lease that other nodes read gets no monotonic-clock fix', () => {
@@ -88,7 +88,7 @@ test('a lease that other nodes read gets no monotonic-clock fix', () => {
   end
 end
 `;
-  assert.deepEqual(fixed({ 'lib/shop/lease.ex': text }), { rules: ['clock-wall-lease'], texts: [] });
+  assert.deepEqual(lintAndFix({ 'lib/shop/lease.ex': text }), { rules: ['clock-wall-lease'], texts: [] });
 });
 
 test('quorum findings get no fix that would read an undefined setting', () => {
@@ -102,7 +102,7 @@ test('quorum findings get no fix that would read an undefined setting', () => {
   def quorum?(alive), do: alive >= div(length([node() | Node.list()]), 2) + 1
 end
 `;
-  assert.deepEqual(fixed({ 'lib/shop/leader.ex': text }), {
+  assert.deepEqual(lintAndFix({ 'lib/shop/leader.ex': text }), {
     rules: ['election-without-quorum', 'quorum-from-visible-nodes'],
     texts: [],
   });
@@ -121,7 +121,7 @@ test('nodedown-not-handled gets no fix that would merely silence it', () => {
   def handle_info(_other, members), do: {:noreply, members}
 end
 `;
-  assert.deepEqual(fixed({ 'lib/shop/members.ex': text }), { rules: ['nodedown-not-handled'], texts: [] });
+  assert.deepEqual(lintAndFix({ 'lib/shop/members.ex': text }), { rules: ['nodedown-not-handled'], texts: [] });
 });
 
 test('a clock fix changes every use of a timestamp or none', () => {
@@ -139,7 +139,7 @@ test('a clock fix changes every use of a timestamp or none', () => {
   end
 end
 `;
-  for (const after of fixed({ 'lib/shop/connection.ex': text }).texts) assert.doesNotMatch(after, /System\.system_time/);
+  for (const after of lintAndFix({ 'lib/shop/connection.ex': text }).texts) assert.doesNotMatch(after, /System\.system_time/);
 });
 
 test('no fix sets an option that the locked libcluster version ignores', () => {
@@ -155,8 +155,8 @@ config :libcluster,
     'lib/shop/application.ex': 'defmodule Shop.Application do\n  def topologies, do: Application.get_env(:libcluster, :topologies)\nend\n',
     'mix.lock': `%{"libcluster": {:hex, :libcluster, "${version}", "", [:mix], [], "hexpm", ""}}`,
   });
-  assert.equal(fixed(locked('3.3.3')).texts.length, 1);
-  assert.deepEqual(fixed(locked('3.2.0')).texts, []);
+  assert.equal(lintAndFix(locked('3.3.3')).texts.length, 1);
+  assert.deepEqual(lintAndFix(locked('3.2.0')).texts, []);
 });
 
 test('rescue-misses-exit gets no fix if the handler treats the value as an exception', () => {
@@ -168,8 +168,8 @@ test('rescue-misses-exit gets no fix if the handler treats the value as an excep
   end
 end
 `;
-  assert.equal(fixed({ 'lib/shop/rates.ex': text('{:error, error}') }).texts.length, 1);
-  assert.deepEqual(fixed({ 'lib/shop/rates.ex': text('{:error, Exception.message(error)}') }), {
+  assert.equal(lintAndFix({ 'lib/shop/rates.ex': text('{:error, error}') }).texts.length, 1);
+  assert.deepEqual(lintAndFix({ 'lib/shop/rates.ex': text('{:error, Exception.message(error)}') }), {
     rules: ['rescue-misses-exit'],
     texts: [],
   });

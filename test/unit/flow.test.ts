@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { defineFlow } from '../../core/analysis/solver/flow';
-import { defineOnward } from '../../core/analysis/solver/flow-onward';
+import { defineForwardFlow } from '../../core/analysis/solver/flow-onward';
 import { traceBack } from '../../core/analysis/values/flow/backward';
 import { everything } from '../../core/analysis/values/flow/parts';
 import { createExtractor } from '../../core/elixir/extract';
@@ -12,15 +12,15 @@ import { parsedProject } from '../support/project';
 const extract = await createExtractor();
 
 const isCall = (e: Expr, name: string): e is Call => e.kind === 'call' && e.name === name;
-const marks = { from: (_: unknown, e: Expr) => isCall(e, 'source'), stopAt: (_: unknown, e: Expr) => isCall(e, 'clean') };
-const copied = defineFlow('copied in a test', marks);
-const computed = defineFlow('computed in a test', { ...marks, isComputed: true });
+const sourceAndBarrier = { from: (_: unknown, e: Expr) => isCall(e, 'source'), stopAt: (_: unknown, e: Expr) => isCall(e, 'clean') };
+const copied = defineFlow('copied in a test', sourceAndBarrier);
+const computed = defineFlow('computed in a test', { ...sourceAndBarrier, isComputed: true });
 
 /** The modules are named `A`, `B`, …, each in a file of its own. */
 const filesOf = (modules: readonly string[]) =>
   modules.map((body, at) => extract(`lib/${'abcd'[at]}.ex`, `defmodule ${'ABCD'[at]} do\n${body}\nend`));
 
-function answer(modules: readonly string[], flow = copied) {
+function traceSink(modules: readonly string[], flow = copied) {
   const facts = filesOf(modules);
   const [file] = facts;
   const sink = file?.exprs.find((e) => isCall(e, 'sink'))?.args[0];
@@ -72,22 +72,22 @@ const cases: readonly (readonly [name: string, verdict: string, ...modules: stri
 ];
 
 for (const [name, verdict, ...modules] of cases)
-  test(`backward trace through ${name}: ${verdict}`, () => assert.equal(answer(modules).verdict, verdict));
+  test(`backward trace through ${name}: ${verdict}`, () => assert.equal(traceSink(modules).verdict, verdict));
 
 test('only a flow with `isComputed` traces through operators and unknown functions', () => {
   const code = ['def f, do: sink(Other.change(a: source().count + 1))'];
-  assert.deepEqual([answer(code).verdict, answer(code, computed).verdict], ['unknown', 'yes']);
+  assert.deepEqual([traceSink(code).verdict, traceSink(code, computed).verdict], ['unknown', 'yes']);
 });
 
 test("a trace's path leads from the use to the source, across files", () => {
-  const [source] = answer(child('peers')).sources;
+  const [source] = traceSink(child('peers')).sources;
   assert.deepEqual([...new Set(source?.path.map(({ path }) => path))], ['lib/a.ex', 'lib/b.ex', 'lib/c.ex']);
   assert.equal(source?.expr, undefined);
 });
 
-const reachOf = defineOnward('sunk in a test', { to: (_file, { by }) => isCall(by, 'sink') || undefined });
+const reachOf = defineForwardFlow('sunk in a test', { to: (_file, { by }) => isCall(by, 'sink') || undefined });
 
-const onward: readonly (readonly [name: string, verdict: string, ...modules: string[]])[] = [
+const forwardCases: readonly (readonly [name: string, verdict: string, ...modules: string[]])[] = [
   ['a tuple and a pattern', 'yes', 'def f do\n{_, x} = {1, source()}\nsink(x)\nend'],
   ['another part of a pattern', 'no', 'def f do\n{x, _} = {1, source()}\nsink(x)\nend'],
   ['mapped and visited', 'yes', 'def f(all), do: all |> Enum.map(fn _ -> %{a: source()} end) |> Enum.each(&sink(&1.a))'],
@@ -97,7 +97,7 @@ const onward: readonly (readonly [name: string, verdict: string, ...modules: str
   ['a caller in another file', 'yes', 'def f, do: {:ok, source()}', 'def g, do: with({:ok, x} <- A.f(), do: sink(x))'],
 ];
 
-for (const [name, verdict, ...modules] of onward) {
+for (const [name, verdict, ...modules] of forwardCases) {
   test(`forward trace through ${name}: ${verdict}`, () => {
     const facts = filesOf(modules);
     const source = facts[0]?.exprs.find((e) => isCall(e, 'source'));
@@ -113,7 +113,7 @@ test('a value that recurses through many of its own fields is traced in under 5,
   const [file] = filesOf([[start, ...clauses, 'def walk(tree, _), do: sink(tree)'].join('\n')]);
   const sink = file?.exprs.find((e) => isCall(e, 'sink'))?.args[0];
   assert.ok(file && sink);
-  const { visits, sources } = traceBack(file, { ...marks, limit: Number.POSITIVE_INFINITY }, [[sink, [everything]]]);
+  const { visits, sources } = traceBack(file, { ...sourceAndBarrier, limit: Number.POSITIVE_INFINITY }, [[sink, [everything]]]);
   assert.ok(sources.length > 0);
   assert.ok(visits.length < 5000, `${visits.length} visits`);
 });

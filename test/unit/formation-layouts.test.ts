@@ -13,18 +13,18 @@ const dns = topology('DNSPoll', 'query: "shop", node_basename: "shop"');
 
 const build = 'FROM elixir\nCOPY . .\nRUN mix release\n';
 const image = `${build}CMD ["/app/bin/shop", "start"]\n`;
-const each = (variables: Variables, line: (name: string, value: string) => string) =>
+const formatVariables = (variables: Variables, line: (name: string, value: string) => string) =>
   Object.entries(variables)
     .map(([name, value]) => line(name, value))
     .join('');
-const exported = (variables: Variables) => each(variables, (name, value) => `export ${name}="${value}"\n`);
-const env = (variables: Variables) => each(variables, (name, value) => `ENV ${name}="${value}"\n`);
+const exported = (variables: Variables) => formatVariables(variables, (name, value) => `export ${name}="${value}"\n`);
+const env = (variables: Variables) => formatVariables(variables, (name, value) => `ENV ${name}="${value}"\n`);
 const entries = (variables: Variables, margin = '        ') =>
-  each(variables, (name, value) => `${margin}- name: ${name}\n${margin}  value: "${value}"\n`);
+  formatVariables(variables, (name, value) => `${margin}- name: ${name}\n${margin}  value: "${value}"\n`);
 const pods = (container = '') =>
   `kind: Deployment\nmetadata:\n  name: shop\nspec:\n  replicas: 3\n  template:\n    spec:\n      containers:\n      - name: shop\n        image: shop\n${container}`;
 const compose = (variables: Variables, more = '') => ({
-  'compose.yaml': `services:\n  shop:\n    build: .\n    scale: 3\n${more}    environment:\n      - PORT=4000\n${each(variables, (name, value) => `      - ${name}=${value}\n`)}`,
+  'compose.yaml': `services:\n  shop:\n    build: .\n    scale: 3\n${more}    environment:\n      - PORT=4000\n${formatVariables(variables, (name, value) => `      - ${name}=${value}\n`)}`,
 });
 const chart = (container: string, more: Files) => ({ 'c/Chart.yaml': 'name: shop\n', 'c/templates/app.yaml': pods(container), ...more });
 const port = { PORT: '4000' };
@@ -39,14 +39,14 @@ const layouts: Readonly<Record<string, (variables: Variables) => Files>> = {
   }),
   'a pod': (v) => ({ 'k.yaml': pods(`        env:\n${entries({ ...port, ...v })}`) }),
   'a pod in flow style': (v) => ({
-    'k.yaml': pods(`        env: [${each(v, (name, value) => `{name: ${name}, value: "${value}"}, `)}]\n`),
+    'k.yaml': pods(`        env: [${formatVariables(v, (name, value) => `{name: ${name}, value: "${value}"}, `)}]\n`),
   }),
   'a pod with a command': (v) => ({
     'k.yaml': pods('        command:\n        - bin/shop\n        - start\n'),
     Dockerfile: image + env(v),
   }),
   'a ConfigMap': (v) => ({
-    'k.yaml': `${pods('        envFrom: [{configMapRef: {name: c}}]\n')}---\nkind: ConfigMap\nmetadata: {name: c}\ndata:\n${each({ ...port, ...v }, (name, value) => `  ${name}: "${value}"\n`)}`,
+    'k.yaml': `${pods('        envFrom: [{configMapRef: {name: c}}]\n')}---\nkind: ConfigMap\nmetadata: {name: c}\ndata:\n${formatVariables({ ...port, ...v }, (name, value) => `  ${name}: "${value}"\n`)}`,
   }),
   'a Helm helper': (v) =>
     chart('        env:\n          {{- include "env" . | nindent 10 }}\n', {
@@ -56,7 +56,7 @@ const layouts: Readonly<Record<string, (variables: Variables) => Files>> = {
     chart(
       '        env:\n        {{- range $k, $v := .Values.env }}\n        - name: {{ $k }}\n          value: {{ $v | quote }}\n        {{- end }}\n',
       {
-        'c/values.yaml': `env:\n${each({ ...port, ...v }, (name, value) => `  ${name}: "${value}"\n`)}`,
+        'c/values.yaml': `env:\n${formatVariables({ ...port, ...v }, (name, value) => `  ${name}: "${value}"\n`)}`,
       },
     ),
   'Compose and CMD': (v) => compose(v),
@@ -64,8 +64,13 @@ const layouts: Readonly<Record<string, (variables: Variables) => Files>> = {
   'Compose and a shell-form ENTRYPOINT': (v) => ({ ...compose(v), Dockerfile: `${build}ENTRYPOINT exec bin/shop start\n` }),
   'a command of Compose': (v) => compose(v, '    command: bin/shop start\n'),
   'an entry point of Compose': (v) => compose(v, '    entrypoint: bin/shop\n    command: start\n'),
-  'an env file': (v) => ({ ...compose({}, '    env_file: app.env\n'), 'app.env': each(v, (name, value) => `${name}=${value}\n`) }),
-  'fly.toml': (v) => ({ 'fly.toml': `app = "shop"\n[vm]\ncount = 3\n[env]\n${each(v, (name, value) => `${name} = "${value}"\n`)}` }),
+  'an env file': (v) => ({
+    ...compose({}, '    env_file: app.env\n'),
+    'app.env': formatVariables(v, (name, value) => `${name}=${value}\n`),
+  }),
+  'fly.toml': (v) => ({
+    'fly.toml': `app = "shop"\n[vm]\ncount = 3\n[env]\n${formatVariables(v, (name, value) => `${name} = "${value}"\n`)}`,
+  }),
   ECS: (v) => ({
     'ecs/task.json': JSON.stringify({
       containerDefinitions: [{ name: 'shop', environment: Object.entries(v).map(([name, value]) => ({ name, value })) }],
@@ -73,7 +78,7 @@ const layouts: Readonly<Record<string, (variables: Variables) => Files>> = {
   }),
 };
 
-const long = (name: string) => ({ RELEASE_DISTRIBUTION: 'name', RELEASE_NODE: name });
+const longNameVariables = (name: string) => ({ RELEASE_DISTRIBUTION: 'name', RELEASE_NODE: name });
 
 const mistakes: readonly (readonly [title: string, id: ContradictionId, Variables, Files])[] = [
   ['the default name', 'short-names', {}, dns],
@@ -82,16 +87,26 @@ const mistakes: readonly (readonly [title: string, id: ContradictionId, Variable
   ['-sname in ERL_FLAGS', 'short-names', { RELEASE_DISTRIBUTION: 'none', ERL_FLAGS: '-sname shop' }, dns],
   ['a list of long names', 'short-names', {}, topology('Epmd', 'hosts: [:"shop@a.internal"]')],
   ['DNS names of pods', 'short-names', {}, topology('Kubernetes', 'mode: :dns, kubernetes_node_basename: "shop"')],
-  ['a loopback host', 'host-differs', long('shop@127.0.0.1'), dns],
+  ['a loopback host', 'host-differs', longNameVariables('shop@127.0.0.1'), dns],
   ['a long name by default', 'host-differs', { RELEASE_DISTRIBUTION: 'name' }, dns],
-  ['another basename', 'basename-differs', long('shop_web@10.0.0.1'), dns],
-  ['a dot in the basename', 'invalid-node-name', long('shop.web@10.0.0.1'), {}],
-  ['an empty host', 'empty-variable-in-name', long('shop@'), {}],
+  ['another basename', 'basename-differs', longNameVariables('shop_web@10.0.0.1'), dns],
+  ['a dot in the basename', 'invalid-node-name', longNameVariables('shop.web@10.0.0.1'), {}],
+  ['an empty host', 'empty-variable-in-name', longNameVariables('shop@'), {}],
   ['a short name with a dot', 'invalid-node-name', { RELEASE_DISTRIBUTION: 'sname', RELEASE_NODE: 'shop@10.0.0.1' }, {}],
-  ['a listed host without a dot', 'long-name-without-dot', long('shop@a.internal'), topology('Epmd', 'hosts: [:shop@a, :"shop@b"]')],
-  ['IPv4 for an IPv6 name', 'ipv6-without-proto-dist', { ...long('shop@fd00::1'), ERL_AFLAGS: '-proto_dist inet_tls' }, {}],
-  ['other flags for an IPv6 name', 'ipv6-without-proto-dist', { ...long('shop@fd00::1'), ERL_AFLAGS: '+K true' }, {}],
-  ['IPv6 for the server alone', 'remote-without-proto-dist', long('shop@fd00::1'), { 'rel/vm.args.eex': '-proto_dist inet6_tcp\n' }],
+  [
+    'a listed host without a dot',
+    'long-name-without-dot',
+    longNameVariables('shop@a.internal'),
+    topology('Epmd', 'hosts: [:shop@a, :"shop@b"]'),
+  ],
+  ['IPv4 for an IPv6 name', 'ipv6-without-proto-dist', { ...longNameVariables('shop@fd00::1'), ERL_AFLAGS: '-proto_dist inet_tls' }, {}],
+  ['other flags for an IPv6 name', 'ipv6-without-proto-dist', { ...longNameVariables('shop@fd00::1'), ERL_AFLAGS: '+K true' }, {}],
+  [
+    'IPv6 for the server alone',
+    'remote-without-proto-dist',
+    longNameVariables('shop@fd00::1'),
+    { 'rel/vm.args.eex': '-proto_dist inet6_tcp\n' },
+  ],
   ['a cookie with a sign', 'cookie-read-as-flag', { RELEASE_COOKIE: '-abc' }, {}],
 ];
 

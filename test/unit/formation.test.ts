@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rules } from '../../core/project/formation/contradictions';
+import { ruleIdByProblem } from '../../core/project/formation/contradictions';
 import type { CheckId, ContradictionId, Fact } from '../../core/project/formation/model';
 import { rowsOf, shownDeployments } from '../../core/project/formation/rows';
 import { diagnoseProject } from '../../doctor/doctor';
@@ -19,7 +19,7 @@ const topology = (strategy: string, config: string): Files => ({
 const dns = topology('Kubernetes.DNS', 'service: "shop-nodes", application_name: "shop"');
 const api = (more = '') => topology('Kubernetes', `kubernetes_selector: "app=shop", kubernetes_node_basename: "shop"${more}`);
 const gossip = topology('Gossip', '');
-const switched = {
+const conditionalGossip = {
   ...gossip,
   'config/runtime.exs': `import Config\nif System.get_env("CLUSTER") == "on" do\n${gossip['config/runtime.exs']?.replace('import Config', '')}end\n`,
 };
@@ -30,13 +30,13 @@ const dnsCluster = {
 };
 
 const script = (...lines: readonly string[]): Files => ({ 'rel/env.sh.eex': `#!/bin/sh\n${lines.join('\n')}\n` });
-const named = (name: string, ...more: readonly string[]) =>
+const longNameScript = (name: string, ...more: readonly string[]) =>
   script('export RELEASE_DISTRIBUTION=name', `export RELEASE_NODE="${name}"`, ...more);
-const long = named('<%= @release.name %>@$POD_IP');
+const podIpNameScript = longNameScript('<%= @release.name %>@$POD_IP');
 
 const flyQuery = (query: string, name = '$FLY_APP_NAME@$FLY_PRIVATE_IP'): Files => ({
   ...dnsCluster,
-  ...named(name, 'export ERL_AFLAGS="-proto_dist inet6_tcp"'),
+  ...longNameScript(name, 'export ERL_AFLAGS="-proto_dist inet6_tcp"'),
   'fly.toml': `app = "shop"\n[env]\nDNS_CLUSTER_QUERY = "${query}"\n`,
 });
 
@@ -104,33 +104,33 @@ const flyImage = (tag: string, base: string, ...before: readonly string[]): File
 
 const postgres = (version: string, secret: string, config = '[hostname: "db"]'): Files => ({
   ...gossip,
-  ...named('shop@$POD_IP', secret && `export RELEASE_COOKIE=${secret}`),
+  ...longNameScript('shop@$POD_IP', secret && `export RELEASE_COOKIE=${secret}`),
   ...k8s(workload({ env: podIp })),
   'mix.lock': `%{\n  "libcluster_postgres": {:hex, :libcluster_postgres, "${version}", "0", [:mix], [], "hexpm", "0"},\n}\n`,
   'config/runtime.exs': `import Config\nconfig :libcluster, topologies: [main: [strategy: LibclusterPostgres.Strategy, config: ${config}]]\n`,
 });
 
-const probed = workload({
+const probedWorkload = workload({
   container: 'readinessProbe:\n  httpGet:\n    path: /health/ready\nvolumeMounts:\n  - {name: data, mountPath: /data}\n',
 }).concat('      volumes:\n        - {name: data, persistentVolumeClaim: {claimName: data}}\n');
-const published = service({ spec: '  clusterIP: None\n  publishNotReadyAddresses: true\n' });
-const booting = (body: string, children = 'Shop.Boot, ShopWeb.Endpoint'): Files => ({
+const notReadyAddressesService = service({ spec: '  clusterIP: None\n  publishNotReadyAddresses: true\n' });
+const bootWaitProject = (body: string, children = 'Shop.Boot, ShopWeb.Endpoint'): Files => ({
   ...dns,
-  ...long,
-  ...k8s(probed),
+  ...podIpNameScript,
+  ...k8s(probedWorkload),
   'lib/shop/application.ex': application(`{Cluster.Supervisor, [Application.get_env(:libcluster, :topologies)]}, ${children}`),
   'lib/shop/boot.ex': `defmodule Shop.Boot do\nuse GenServer\ndef init(_) do\nwait(3)\n{:ok, nil}\nend\ndefp wait(n) do\n${body}\nend\nend\n`,
 });
 const forTables = ':mnesia.wait_for_tables([:carts], :infinity)';
 const forNodes = (next: string) => `if length(Node.list()) < 2 do\nProcess.sleep(100)\nwait(${next})\nend`;
-const answering = (ready: string, route = 'ready'): Files => ({
-  ...booting(':ok'),
+const readinessProject = (ready: string, route = 'ready'): Files => ({
+  ...bootWaitProject(':ok'),
   'lib/shop_web/router.ex': `defmodule ShopWeb.Router do\nscope "/health", ShopWeb do\nget "/${route}", HealthController, :show\nend\nend\n`,
   'lib/shop_web/health_controller.ex': `defmodule ShopWeb.HealthController do\ndef show(conn, _) do\nif Shop.Health.ready?(), do: send_resp(conn, 200, ""), else: send_resp(conn, 503, "")\nend\nend\n`,
   'lib/shop/health.ex': `defmodule Shop.Health do\ndef ready? do\n${ready}\nend\nend\n`,
 });
 const inPlug = (head: string): Files => ({
-  ...booting(':ok'),
+  ...bootWaitProject(':ok'),
   'lib/shop/probe.ex': `defmodule Shop.Probe do\n${head} do\ncase Node.list() do\n[] -> send_resp(conn, :service_unavailable, "")\n_ -> send_resp(conn, 200, "")\nend\nend\nend\n`,
 });
 const byPlatform = (more: string): Files =>
@@ -143,12 +143,12 @@ const byPlatform = (more: string): Files =>
     'export RELEASE_DISTRIBUTION=name',
     'export RELEASE_NODE=shop@$ip',
   );
-const hidden: readonly ContradictionId[] = ['peers-hidden-until-ready'];
+const peersHiddenIds: readonly ContradictionId[] = ['peers-hidden-until-ready'];
 
 type Case = readonly [title: string, files: Files, contradictions: readonly ContradictionId[], checks?: readonly CheckId[] | undefined];
 
 const cases: readonly Case[] = [
-  ['a healthy cluster', { ...dns, ...long, ...k8s() }, [], []],
+  ['a healthy cluster', { ...dns, ...podIpNameScript, ...k8s() }, [], []],
   ['names in the manifest', { ...dns, ...k8s(workload({ env: podIp + cookie + longVariables })) }, [], []],
   ['no names', { ...dns, ...k8s() }, ['short-names']],
   ['no names, with manifests above the project', { ...dns, '../deploy/app.yaml': workload() }, ['short-names']],
@@ -174,7 +174,7 @@ const cases: readonly Case[] = [
       ...dns,
       ...k8s(),
       Dockerfile: `${image}ENTRYPOINT ["/start.sh"]\n`,
-      'start.sh': long['rel/env.sh.eex']?.replace('<%= @release.name %>', 'shop') ?? '',
+      'start.sh': podIpNameScript['rel/env.sh.eex']?.replace('<%= @release.name %>', 'shop') ?? '',
     },
     [],
     [],
@@ -186,30 +186,48 @@ const cases: readonly Case[] = [
   ],
   [
     'rel/ is not copied',
-    { ...dns, ...long, ...k8s(), Dockerfile: 'FROM elixir\nCOPY mix.exs ./\nCOPY lib lib\nRUN mix release\nCOPY rel rel\n' },
+    { ...dns, ...podIpNameScript, ...k8s(), Dockerfile: 'FROM elixir\nCOPY mix.exs ./\nCOPY lib lib\nRUN mix release\nCOPY rel rel\n' },
     ['rel-not-copied'],
   ],
-  ['another basename for its own pods', { ...dns, ...named('web@$POD_IP'), ...k8s() }, ['basename-differs']],
+  ['another basename for its own pods', { ...dns, ...longNameScript('web@$POD_IP'), ...k8s() }, ['basename-differs']],
   [
     'a basename for each machine',
-    { ...dnsCluster, ...named('shop-$FLY_MACHINE_ID@$FLY_PRIVATE_IP', ipv6), ...fly('[env]\nDNS_CLUSTER_QUERY = "shop.internal"') },
+    {
+      ...dnsCluster,
+      ...longNameScript('shop-$FLY_MACHINE_ID@$FLY_PRIVATE_IP', ipv6),
+      ...fly('[env]\nDNS_CLUSTER_QUERY = "shop.internal"'),
+    },
     ['basename-differs'],
   ],
-  ['a loopback name', { ...dns, ...named('shop@127.0.0.1'), ...k8s() }, ['host-differs']],
-  ['RELEASE_NODE wins over -name in vm.args', { ...dns, ...long, ...k8s(), 'rel/vm.args.eex': '-name shop@127.0.0.1\n' }, [], []],
+  ['a loopback name', { ...dns, ...longNameScript('shop@127.0.0.1'), ...k8s() }, ['host-differs']],
+  [
+    'RELEASE_NODE wins over -name in vm.args',
+    { ...dns, ...podIpNameScript, ...k8s(), 'rel/vm.args.eex': '-name shop@127.0.0.1\n' },
+    [],
+    [],
+  ],
   [
     'RELEASE_NODE wins over -name in ERL_FLAGS',
-    { ...dns, ...named('shop@$POD_IP', 'export ERL_FLAGS="-name shop@127.0.0.1"'), ...k8s() },
+    { ...dns, ...longNameScript('shop@$POD_IP', 'export ERL_FLAGS="-name shop@127.0.0.1"'), ...k8s() },
     [],
     [],
   ],
   [
     'a good -name does not repair RELEASE_NODE',
-    { ...dns, ...named('shop@127.0.0.1'), ...k8s(), 'rel/vm.args.eex': '-name shop@10.0.0.1\n' },
+    { ...dns, ...longNameScript('shop@127.0.0.1'), ...k8s(), 'rel/vm.args.eex': '-name shop@10.0.0.1\n' },
     ['host-differs'],
   ],
-  ['-name in ERL_AFLAGS comes first', { ...dns, ...named('shop@127.0.0.1', 'export ERL_AFLAGS="-name shop@$POD_IP"'), ...k8s() }, [], []],
-  ['-sname wins over the long name of the release', { ...dns, ...long, ...k8s(), 'rel/vm.args.eex': '-sname shop\n' }, ['short-names']],
+  [
+    '-name in ERL_AFLAGS comes first',
+    { ...dns, ...longNameScript('shop@127.0.0.1', 'export ERL_AFLAGS="-name shop@$POD_IP"'), ...k8s() },
+    [],
+    [],
+  ],
+  [
+    '-sname wins over the long name of the release',
+    { ...dns, ...podIpNameScript, ...k8s(), 'rel/vm.args.eex': '-sname shop\n' },
+    ['short-names'],
+  ],
   ['the short name of the release wins over -name', { ...dns, ...k8s(), 'rel/vm.args.eex': '-name shop@10.0.0.1\n' }, ['short-names']],
   [
     '-name holds without a name of the release',
@@ -224,13 +242,13 @@ const cases: readonly Case[] = [
     'SRV records, and an address in the name',
     {
       ...topology('Kubernetes.DNSSRV', 'service: "shop-nodes", application_name: "shop", namespace: "a"'),
-      ...named('shop@$POD_IP'),
+      ...longNameScript('shop@$POD_IP'),
       ...k8s(),
     },
     ['host-differs'],
   ],
-  ['an empty variable', { ...dns, ...named('shop@$MY_IP'), ...k8s() }, ['empty-variable-in-name']],
-  ['a variable that the platform may set', { ...dns, ...named('shop@$MY_IP') }, [], ['variable-in-name', 'cookie-unknown']],
+  ['an empty variable', { ...dns, ...longNameScript('shop@$MY_IP'), ...k8s() }, ['empty-variable-in-name']],
+  ['a variable that the platform may set', { ...dns, ...longNameScript('shop@$MY_IP') }, [], ['variable-in-name', 'cookie-unknown']],
   [
     'a variable that Docker expands at build time',
     { ...dns, ...k8s(), Dockerfile: `${image}ENV RELEASE_DISTRIBUTION=name RELEASE_NODE=shop@$POD_IP\n` },
@@ -246,9 +264,13 @@ const cases: readonly Case[] = [
     { ...dns, ...k8s(workload({ env: podIp + cookie + longVariables.replace('(POD_IP)', '{POD_IP}') })) },
     ['invalid-node-name'],
   ],
-  ['the version in the basename', { ...named('shop-<%= @release.version %>@$POD_IP'), ...k8s() }, ['invalid-node-name']],
+  ['the version in the basename', { ...longNameScript('shop-<%= @release.version %>@$POD_IP'), ...k8s() }, ['invalid-node-name']],
   ['a short name with an address', { ...script('export RELEASE_NODE=shop@$POD_IP'), ...k8s() }, ['invalid-node-name']],
-  ['a long name without a dot', { ...gossip, ...named('shop@$(hostname)'), ...compose('A: b', 'A: b') }, ['long-name-without-dot']],
+  [
+    'a long name without a dot',
+    { ...gossip, ...longNameScript('shop@$(hostname)'), ...compose('A: b', 'A: b') },
+    ['long-name-without-dot'],
+  ],
   [
     'short names without a dot',
     { ...topology('Epmd', 'hosts: [:shop@n0, :shop@n1]'), ...compose('RELEASE_COOKIE: a', 'RELEASE_COOKIE: a') },
@@ -257,7 +279,7 @@ const cases: readonly Case[] = [
   ],
   [
     'services with long names without a dot, and discovery under a condition',
-    { ...switched, ...compose(...['n0', 'n1', 'n2'].map((host) => `- RELEASE_DISTRIBUTION=name\n- RELEASE_NODE=shop@${host}`)) },
+    { ...conditionalGossip, ...compose(...['n0', 'n1', 'n2'].map((host) => `- RELEASE_DISTRIBUTION=name\n- RELEASE_NODE=shop@${host}`)) },
     ['long-name-without-dot'],
   ],
   [
@@ -277,7 +299,7 @@ const cases: readonly Case[] = [
   ['a variable in fly.toml', fly(`[env]\nRELEASE_DISTRIBUTION = "name"\nRELEASE_NODE = "${flyName}"`), ['invalid-node-name']],
   [
     'Mnesia under the version of a machine',
-    { ...mnesia, ...named('shop-$FLY_MACHINE_VERSION@127.0.0.1'), ...fly('[mounts]\ndestination = "/data"') },
+    { ...mnesia, ...longNameScript('shop-$FLY_MACHINE_VERSION@127.0.0.1'), ...fly('[mounts]\ndestination = "/data"') },
     ['name-changes-with-disk-state'],
   ],
   [
@@ -287,7 +309,11 @@ const cases: readonly Case[] = [
   ],
   ['a fixed port without a maximum', script('export ERL_AFLAGS="-kernel inet_dist_listen_min 9100"'), ['fixed-port-shared']],
   ['a fixed port from a variable', script('P=9100', `export ERL_AFLAGS="${ports.replaceAll('9100', '$P')}"`), ['fixed-port-shared']],
-  ['a random cookie', { ...dns, ...k8s(), ...named('shop@$POD_IP', 'export RELEASE_COOKIE=$(openssl rand -hex 32)') }, ['cookies-differ']],
+  [
+    'a random cookie',
+    { ...dns, ...k8s(), ...longNameScript('shop@$POD_IP', 'export RELEASE_COOKIE=$(openssl rand -hex 32)') },
+    ['cookies-differ'],
+  ],
   [
     'two cookies in flow style',
     { ...gossip, ...compose('{RELEASE_COOKIE: a}', '{RELEASE_COOKIE: a}', '[RELEASE_COOKIE=b]') },
@@ -295,26 +321,31 @@ const cases: readonly Case[] = [
   ],
   [
     'a Service for a label that the pods lack',
-    { ...dns, ...long, ...k8s(workload(), service().replace('selector:\n    app', 'selector:\n    run')) },
+    { ...dns, ...podIpNameScript, ...k8s(workload(), service().replace('selector:\n    app', 'selector:\n    run')) },
     ['service-selects-no-pods'],
   ],
   [
     'a Service with another label',
-    { ...api(), ...long, ...k8s(workload(), service({ metadata: '  labels: {app: web}\n' })), 'k8s/r.yaml': role('[endpoints]') },
+    {
+      ...api(),
+      ...podIpNameScript,
+      ...k8s(workload(), service({ metadata: '  labels: {app: web}\n' })),
+      'k8s/r.yaml': role('[endpoints]'),
+    },
     ['selector-matches-nothing'],
   ],
   [
     'a load balancer, named in a variable',
     {
       ...dnsCluster,
-      ...long,
+      ...podIpNameScript,
       ...k8s(workload({ env: podIp + variable('DNS_CLUSTER_QUERY', 'shop-nodes') }), service({ spec: '  type: LoadBalancer\n' })),
     },
     ['service-not-headless'],
   ],
   [
     'a Service of another name, in the default of a variable',
-    { ...topology('Kubernetes.DNS', 'service: System.get_env("S", "web"), application_name: "shop"'), ...long, ...k8s() },
+    { ...topology('Kubernetes.DNS', 'service: System.get_env("S", "web"), application_name: "shop"'), ...podIpNameScript, ...k8s() },
     ['service-name-differs'],
   ],
   [
@@ -326,7 +357,7 @@ const cases: readonly Case[] = [
     'a Service in JSON',
     {
       ...dns,
-      ...long,
+      ...podIpNameScript,
       'k8s/app.yaml': workload(),
       'k8s/service.json': '{"kind": "Service", "metadata": {"name": "shop-nodes"}, "spec": {"selector": {"app": "shop"}}}',
     },
@@ -334,28 +365,28 @@ const cases: readonly Case[] = [
   ],
   ['a template may hold the names', { ...dns, 'k8s/app.yaml.tmpl': workload({ env: podIp + longVariables }) }, []],
   ['manifests in `.github`', { ...dns, '.github/k8s/app.yaml': workload({ env: podIp + longVariables }) }, []],
-  ['a host name from a full path', { ...dns, ...named('shop@$(/bin/hostname -f)'), ...k8s() }, ['host-differs']],
-  ['a host name with its domain', { ...dns, ...named('shop@$(hostname).$(dnsdomainname)'), ...k8s() }, ['host-differs']],
+  ['a host name from a full path', { ...dns, ...longNameScript('shop@$(/bin/hostname -f)'), ...k8s() }, ['host-differs']],
+  ['a host name with its domain', { ...dns, ...longNameScript('shop@$(hostname).$(dnsdomainname)'), ...k8s() }, ['host-differs']],
   [
     'Mnesia under the time of the start',
-    { ...mnesia, ...named('shop-$(date +%s)@127.0.0.1'), ...fly('[mounts]\ndestination = "/data"') },
+    { ...mnesia, ...longNameScript('shop-$(date +%s)@127.0.0.1'), ...fly('[mounts]\ndestination = "/data"') },
     ['name-changes-with-disk-state'],
   ],
   ['Gossip and short names on Fly.io', { ...gossip, ...fly() }, ['no-multicast']],
-  ['one name for all replicas', { ...gossip, ...named('shop@shop.example'), ...k8s() }, ['same-node-name'], ['multicast-unknown']],
-  ['IPv6 without the flag', { ...named(flyName), ...fly() }, ['ipv6-without-proto-dist']],
-  ['the flag is not exported', { ...named(flyName, 'ERL_AFLAGS="-proto_dist inet6_tcp"'), ...fly() }, ['ipv6-without-proto-dist']],
-  ['the flag in fly.toml', { ...named(flyName), ...fly('[env]\nERL_AFLAGS = "-proto_dist inet6_tcp"') }, [], ['cookie-unknown']],
+  ['one name for all replicas', { ...gossip, ...longNameScript('shop@shop.example'), ...k8s() }, ['same-node-name'], ['multicast-unknown']],
+  ['IPv6 without the flag', { ...longNameScript(flyName), ...fly() }, ['ipv6-without-proto-dist']],
+  ['the flag is not exported', { ...longNameScript(flyName, 'ERL_AFLAGS="-proto_dist inet6_tcp"'), ...fly() }, ['ipv6-without-proto-dist']],
+  ['the flag in fly.toml', { ...longNameScript(flyName), ...fly('[env]\nERL_AFLAGS = "-proto_dist inet6_tcp"') }, [], ['cookie-unknown']],
   [
     'the flag for the server alone',
-    { ...named(flyName), ...fly(), 'rel/vm.args.eex': '-proto_dist inet6_tcp\n', 'rel/remote.vm.args.eex': '## Flags\n' },
+    { ...longNameScript(flyName), ...fly(), 'rel/vm.args.eex': '-proto_dist inet6_tcp\n', 'rel/remote.vm.args.eex': '## Flags\n' },
     ['remote-without-proto-dist'],
   ],
-  ['IPv6 without fly.toml', named(flyName), [], ['address-family-unknown', 'cookie-unknown']],
+  ['IPv6 without fly.toml', longNameScript(flyName), [], ['address-family-unknown', 'cookie-unknown']],
   ['a cookie with a sign, in a script', script('export RELEASE_COOKIE="-abc"'), ['cookie-read-as-flag']],
   ['a cookie with a sign, in mix.exs', { 'mix.exs': mix(', releases: [shop: [cookie: "+abc"]]') }, ['cookie-read-as-flag']],
   ['two cookies', { ...gossip, ...compose('RELEASE_COOKIE: a', 'RELEASE_COOKIE: b') }, ['cookies-differ']],
-  ['no cookie', { ...dns, ...long, ...k8s(workload({ env: podIp })) }, [], ['cookie-per-build']],
+  ['no cookie', { ...dns, ...podIpNameScript, ...k8s(workload({ env: podIp })) }, [], ['cookie-per-build']],
   ['a fixed port for every command', script(`export ERL_AFLAGS="${ports}"`), ['fixed-port-shared']],
   ['a fixed port in vm.args', { 'rel/vm.args.eex': ports }, [], []],
   [
@@ -364,42 +395,58 @@ const cases: readonly Case[] = [
     [],
     [],
   ],
-  ['a Service with a virtual IP', { ...dns, ...long, ...k8s(workload(), service({ spec: '' })) }, ['service-not-headless']],
-  ['a Service of another name', { ...dns, ...long, ...k8s(workload(), service({ name: 'shop-headless' })) }, ['service-name-differs']],
-  ['a Service for other pods', { ...dns, ...long, ...k8s(workload(), service({ app: 'shop-web' })) }, ['service-selects-no-pods']],
+  ['a Service with a virtual IP', { ...dns, ...podIpNameScript, ...k8s(workload(), service({ spec: '' })) }, ['service-not-headless']],
+  [
+    'a Service of another name',
+    { ...dns, ...podIpNameScript, ...k8s(workload(), service({ name: 'shop-headless' })) },
+    ['service-name-differs'],
+  ],
+  [
+    'a Service for other pods',
+    { ...dns, ...podIpNameScript, ...k8s(workload(), service({ app: 'shop-web' })) },
+    ['service-selects-no-pods'],
+  ],
   [
     'a Service in another namespace',
-    { ...dns, ...long, ...k8s(workload({ metadata: '  namespace: a\n' }), service({ metadata: '  namespace: b\n' })) },
+    { ...dns, ...podIpNameScript, ...k8s(workload({ metadata: '  namespace: a\n' }), service({ metadata: '  namespace: b\n' })) },
     ['service-in-other-namespace'],
   ],
-  ['no Service', { ...dns, ...long, ...k8s(workload(), '') }, [], ['service-not-found']],
+  ['no Service', { ...dns, ...podIpNameScript, ...k8s(workload(), '') }, [], ['service-not-found']],
   [
     'a Service without a port',
-    { ...dns, ...long, ...k8s(workload(), service().replace(/ {2}ports:.*/s, '')) },
+    { ...dns, ...podIpNameScript, ...k8s(workload(), service().replace(/ {2}ports:.*/s, '')) },
     [],
     ['service-without-port'],
   ],
   [
     'a Service without the label',
-    { ...api(), ...long, ...k8s(workload(), service({ metadata: '' })), 'k8s/r.yaml': role('[endpoints]') },
+    { ...api(), ...podIpNameScript, ...k8s(workload(), service({ metadata: '' })), 'k8s/r.yaml': role('[endpoints]') },
     ['selector-matches-nothing'],
     [],
   ],
-  ['a role for pods, and a lookup of endpoints', { ...api(), ...long, ...k8s(), 'k8s/r.yaml': role('[pods]') }, ['role-lacks-resource']],
   [
-    'a role for endpoints, and a lookup of pods',
-    { ...api(', kubernetes_ip_lookup_mode: :pods'), ...long, ...k8s(), 'k8s/r.yaml': role('\n      - endpoints') },
+    'a role for pods, and a lookup of endpoints',
+    { ...api(), ...podIpNameScript, ...k8s(), 'k8s/r.yaml': role('[pods]') },
     ['role-lacks-resource'],
   ],
-  ['a role without list', { ...api(), ...long, ...k8s(), 'k8s/r.yaml': role('[endpoints]', '["get"]') }, ['role-lacks-resource']],
-  ['no role', { ...api(), ...long, ...k8s() }, [], ['rbac-missing']],
+  [
+    'a role for endpoints, and a lookup of pods',
+    { ...api(', kubernetes_ip_lookup_mode: :pods'), ...podIpNameScript, ...k8s(), 'k8s/r.yaml': role('\n      - endpoints') },
+    ['role-lacks-resource'],
+  ],
+  [
+    'a role without list',
+    { ...api(), ...podIpNameScript, ...k8s(), 'k8s/r.yaml': role('[endpoints]', '["get"]') },
+    ['role-lacks-resource'],
+  ],
+  ['no role', { ...api(), ...podIpNameScript, ...k8s() }, [], ['rbac-missing']],
   [
     'a network policy',
-    { ...dns, ...long, ...k8s(), 'k8s/p.yaml': 'kind: NetworkPolicy\nspec:\n  ingress:\n    - ports: [{port: 4369}]\n' },
+    { ...dns, ...podIpNameScript, ...k8s(), 'k8s/p.yaml': 'kind: NetworkPolicy\nspec:\n  ingress:\n    - ports: [{port: 4369}]\n' },
     [],
     ['ports-blocked'],
   ],
-  ['Gossip on Fly.io', { ...gossip, ...named(flyName, ipv6), ...fly() }, ['no-multicast']],
+  ['Gossip on Fly.io', { ...gossip, ...longNameScript(flyName, ipv6), ...fly() }, ['no-multicast']],
   ['a query for another Fly.io app', flyQuery('fra.old.internal'), ['other-fly-app']],
   ['a query for one region of this app', flyQuery('fra.shop.internal'), []],
   ['two Fly.io apps with one basename', { ...flyQuery('hub.internal', 'shop@$FLY_PRIVATE_IP'), 'fly.hub.toml': 'app = "hub"\n' }, []],
@@ -455,7 +502,7 @@ const cases: readonly Case[] = [
     [],
     [],
   ],
-  ['Kustomize: a prefix renames the Service', { ...dns, ...long, ...overlay('namePrefix: prod-\n') }, ['service-name-differs']],
+  ['Kustomize: a prefix renames the Service', { ...dns, ...podIpNameScript, ...overlay('namePrefix: prod-\n') }, ['service-name-differs']],
   ['the tag of the image in the name', flyImage('2.4.1', 'shop-$tag', `tag="\${FLY_IMAGE_REF##*:}"`), ['invalid-node-name']],
   ['the name that Fly.io generates, with a tag', flyImage('2.4.1', `shop-\${FLY_IMAGE_REF##*-}`), ['invalid-node-name']],
   ['a tag that `cut` selects', flyImage('2.4.1', 'shop-$tag', 'tag=$(echo "$FLY_IMAGE_REF" | cut -d: -f2)'), ['invalid-node-name']],
@@ -463,10 +510,10 @@ const cases: readonly Case[] = [
   ['a tag whose dots are replaced', flyImage('2.4.1', 'shop-$tag', `tag=$(echo "\${FLY_IMAGE_REF##*:}" | tr . -)`), []],
   ['the major version of a tag', flyImage('2.4.1', `shop-\${tag%%.*}`, `tag=\${FLY_IMAGE_REF##*:}`), []],
   ['the version of the release in the name', flyImage('1', 'shop-$RELEASE_VSN'), ['invalid-node-name']],
-  ['an address in the basename', { ...gossip, ...named('shop-$POD_IP@$POD_IP'), ...k8s() }, ['invalid-node-name']],
+  ['an address in the basename', { ...gossip, ...longNameScript('shop-$POD_IP@$POD_IP'), ...k8s() }, ['invalid-node-name']],
   [
     'a variable of the pod with a build number',
-    { ...gossip, ...named('shop-$BUILD@$POD_IP'), ...k8s(workload({ env: podIp + variable('BUILD', 'v2+41') })) },
+    { ...gossip, ...longNameScript('shop-$BUILD@$POD_IP'), ...k8s(workload({ env: podIp + variable('BUILD', 'v2+41') })) },
     ['invalid-node-name'],
   ],
   ['a cookie of 64 bytes as the channel', postgres('0.2.0', 'a'.repeat(64)), ['invalid-channel']],
@@ -477,40 +524,56 @@ const cases: readonly Case[] = [
   ['a dash in a channel that is not quoted', postgres('0.1.3', 'a', '[channel_name: "shop-nodes"]'), ['invalid-channel']],
   ['a generated cookie as the channel', postgres('0.2.0', ''), [], ['cookie-per-build']],
   ['a generated cookie as a channel that is not quoted', postgres('0.1.3', ''), [], ['cookie-per-build', 'channel-from-cookie']],
-  ['the start waits for tables', booting(forTables), hidden],
-  ['the start waits for nodes', booting(forNodes('n')), hidden],
-  ['the start waits for nodes, and gives up', booting(forNodes('n - 1')), []],
-  ['the start waits for tables of its own', booting(`:mnesia.create_table(:carts, disc_copies: [node()])\n${forTables}`), []],
+  ['the start waits for tables', bootWaitProject(forTables), peersHiddenIds],
+  ['the start waits for nodes', bootWaitProject(forNodes('n')), peersHiddenIds],
+  ['the start waits for nodes, and gives up', bootWaitProject(forNodes('n - 1')), []],
+  ['the start waits for tables of its own', bootWaitProject(`:mnesia.create_table(:carts, disc_copies: [node()])\n${forTables}`), []],
   [
     'the start fails without tables',
-    booting('case :mnesia.wait_for_tables([:carts], 9000) do\n:ok -> :ok\n_ -> raise "no tables"\nend'),
-    hidden,
+    bootWaitProject('case :mnesia.wait_for_tables([:carts], 9000) do\n:ok -> :ok\n_ -> raise "no tables"\nend'),
+    peersHiddenIds,
   ],
-  ['the start goes on without tables', booting(':mnesia.wait_for_tables([:carts], 9000)'), []],
-  ['the start waits for an event', booting(':net_kernel.monitor_nodes(true)\nreceive do\n{:nodeup, _} -> :ok\nend'), hidden],
-  ['the start waits in a task', booting(`Task.start(fn -> ${forTables} end)`), []],
-  ['the start waits after the endpoint is up', booting(forTables, 'ShopWeb.Endpoint, Shop.Boot'), []],
-  ['the start waits, without a probe', { ...booting(forNodes('n')), ...k8s() }, []],
-  ['the start waits, and the Service lists all pods', { ...booting(forTables), ...k8s(probed, published) }, []],
+  ['the start goes on without tables', bootWaitProject(':mnesia.wait_for_tables([:carts], 9000)'), []],
   [
-    'the start waits, and pods start in order',
-    { ...booting(forTables), ...k8s(probed.replace('Deployment', 'StatefulSet'), published) },
-    hidden,
+    'the start waits for an event',
+    bootWaitProject(':net_kernel.monitor_nodes(true)\nreceive do\n{:nodeup, _} -> :ok\nend'),
+    peersHiddenIds,
   ],
-  ['the probe asks for peers', answering('Shop.Repo.up?() and Node.list() != []'), hidden],
-  ['the probe asks for a quorum', answering('length([node() | Node.list()]) >= Application.fetch_env!(:shop, :quorum)'), hidden],
-  ['the probe asks for peers, and discovery for endpoints', { ...answering('not Enum.empty?(Node.list())'), ...api() }, hidden],
+  ['the start waits in a task', bootWaitProject(`Task.start(fn -> ${forTables} end)`), []],
+  ['the start waits after the endpoint is up', bootWaitProject(forTables, 'ShopWeb.Endpoint, Shop.Boot'), []],
+  ['the start waits, without a probe', { ...bootWaitProject(forNodes('n')), ...k8s() }, []],
   [
-    'the probe asks for peers, and discovery for pods',
-    { ...answering('Node.list() != []'), ...api(', kubernetes_ip_lookup_mode: :pods') },
+    'the start waits, and the Service lists all pods',
+    { ...bootWaitProject(forTables), ...k8s(probedWorkload, notReadyAddressesService) },
     [],
   ],
-  ['one node is enough for the probe', answering('length(Node.list()) + 1 >= Application.get_env(:shop, :quorum, 1)'), []],
-  ['the probe asks for peers or a timeout', answering('Node.list() != [] or Shop.Clock.settled?()'), []],
-  ['the probe only logs the peers', answering('IO.inspect(Node.list() == [])\ntrue'), []],
-  ['another path asks for peers', answering('Node.list() != []', 'cluster'), []],
-  ['a route of Plug asks for peers', inPlug('get "/health/ready"'), hidden],
-  ['a plug asks for peers', inPlug('def call(%{path_info: ["health", "ready"]} = conn, _)'), hidden],
+  [
+    'the start waits, and pods start in order',
+    { ...bootWaitProject(forTables), ...k8s(probedWorkload.replace('Deployment', 'StatefulSet'), notReadyAddressesService) },
+    peersHiddenIds,
+  ],
+  ['the probe asks for peers', readinessProject('Shop.Repo.up?() and Node.list() != []'), peersHiddenIds],
+  [
+    'the probe asks for a quorum',
+    readinessProject('length([node() | Node.list()]) >= Application.fetch_env!(:shop, :quorum)'),
+    peersHiddenIds,
+  ],
+  [
+    'the probe asks for peers, and discovery for endpoints',
+    { ...readinessProject('not Enum.empty?(Node.list())'), ...api() },
+    peersHiddenIds,
+  ],
+  [
+    'the probe asks for peers, and discovery for pods',
+    { ...readinessProject('Node.list() != []'), ...api(', kubernetes_ip_lookup_mode: :pods') },
+    [],
+  ],
+  ['one node is enough for the probe', readinessProject('length(Node.list()) + 1 >= Application.get_env(:shop, :quorum, 1)'), []],
+  ['the probe asks for peers or a timeout', readinessProject('Node.list() != [] or Shop.Clock.settled?()'), []],
+  ['the probe only logs the peers', readinessProject('IO.inspect(Node.list() == [])\ntrue'), []],
+  ['another path asks for peers', readinessProject('Node.list() != []', 'cluster'), []],
+  ['a route of Plug asks for peers', inPlug('get "/health/ready"'), peersHiddenIds],
+  ['a plug asks for peers', inPlug('def call(%{path_info: ["health", "ready"]} = conn, _)'), peersHiddenIds],
   [
     'an image above the project uses it as a library',
     {
@@ -548,14 +611,14 @@ for (const [title, given, contradictions, checks] of cases) {
 }
 
 test('every kind of contradiction has a case', () => {
-  assert.deepEqual(new Set(cases.flatMap(([, , contradictions]) => contradictions)), new Set(Object.keys(rules)));
+  assert.deepEqual(new Set(cases.flatMap(([, , contradictions]) => contradictions)), new Set(Object.keys(ruleIdByProblem)));
 });
 
-const told = <Value>(fact: Fact<Value> | undefined) => (fact?.kind === 'unknown' ? undefined : fact?.value);
+const factValue = <Value>(fact: Fact<Value> | undefined) => (fact?.kind === 'unknown' ? undefined : fact?.value);
 
 test('the node name is evaluated through shell variables, branches and heredocs', () => {
   const nameAfter = (...lines: readonly string[]) =>
-    told(formationIn({ ...base, ...script(...lines), ...k8s() }).deployments[0]?.nodeName)?.text;
+    factValue(formationIn({ ...base, ...script(...lines), ...k8s() }).deployments[0]?.nodeName)?.text;
   assert.equal(nameAfter(`app="\${APP:-web}"`, 'RELEASE_NODE=$app@$POD_IP'), 'web@<pod IP>');
   assert.equal(nameAfter(`: "\${APP:=web}"; export RELEASE_NODE="$APP@\`hostname -i\`" # a comment`), 'web@<IP address>');
   assert.equal(
@@ -572,7 +635,7 @@ test('the node name is evaluated through shell variables, branches and heredocs'
 test('each environment and each release gives a separate deployment', () => {
   const sizes = (files: Files) =>
     formationIn({ ...base, ...files }).deployments.map(
-      ({ environment, release, replicas }) => `${environment} ${release} ${told(replicas)?.max}`,
+      ({ environment, release, replicas }) => `${environment} ${release} ${factValue(replicas)?.max}`,
     );
   assert.deepEqual(sizes(chart('', '', { 'chart/values-prod.yaml': 'replicaCount: 9', 'chart/values-staging.yaml': 'a: b' })), [
     'prod shop 9',
@@ -595,7 +658,7 @@ test('deployment rows show the origin of each value, and never the cookie', () =
     ...base,
     ...dns,
     ...k8s(),
-    ...named('shop@$POD_IP', 'export RELEASE_COOKIE=s3cret'),
+    ...longNameScript('shop@$POD_IP', 'export RELEASE_COOKIE=s3cret'),
     'rel/vm.args.eex': ports,
   });
   assert.doesNotMatch(JSON.stringify(formation), /s3cret/);
@@ -622,7 +685,7 @@ test('deployment rows show the origin of each value, and never the cookie', () =
 
 test('truncated, recursive or exponentially expanding deployment files still give a model', () => {
   const whole = {
-    ...named('$A@$(hostname -i)', 'case $A in a) if [ -z "$B" ]; then C=`x`; fi ;; esac'),
+    ...longNameScript('$A@$(hostname -i)', 'case $A in a) if [ -z "$B" ]; then C=`x`; fi ;; esac'),
     ...chart('a: [1]\n', '{{- range .Values.a }}{{ (printf "%s" .) | quote }}{{ end }}\n'),
   };
   for (const [path, text] of Object.entries(whole)) {
@@ -670,7 +733,7 @@ test('a chain of fallbacks takes the first variable that is set', () => {
 
 test('sample manifests are shown if there are no others, and ignored files are listed with a reason', () => {
   const samples = { ...dns, 'samples/a/app.yaml': workload(), 'samples/b/app.yaml': workload({ replicas: '5' }) };
-  const { samples: shown = [], contradictions } = formationIn({ ...base, ...samples, ...long });
+  const { samples: shown = [], contradictions } = formationIn({ ...base, ...samples, ...podIpNameScript });
   assert.deepEqual(
     shown.map(({ environment, replicas }) => [environment, replicas.kind === 'known' && replicas.value.min]),
     [
@@ -737,7 +800,7 @@ test('the advice for an IPv6 name adds `-proto_dist`, or changes the existing fl
 
 test('an empty variable stops the boot only if it is the whole basename or host', () => {
   const said = (name: string) =>
-    formationIn({ ...base, ...dns, ...named(name) }).checks.find(({ id }) => id === 'variable-in-name')?.message ?? '';
+    formationIn({ ...base, ...dns, ...longNameScript(name) }).checks.find(({ id }) => id === 'variable-in-name')?.message ?? '';
   for (const name of ['shop@$PART', '$PART@10.0.0.1']) assert.match(said(name), /does not boot/, name);
   for (const name of ['shop@a.$PART.local', 'shop-$PART@10.0.0.1']) assert.match(said(name), /may not reach this one/, name);
   assert.equal(said(`shop@\${PART:-$(hostname -i)}`), '');
@@ -792,7 +855,7 @@ test('a missing or empty topology option is not described as computed', () => {
 
 test('a row says if its value is only a default, and why a setting does not apply', () => {
   assert.match(rowsIn({ Dockerfile: `${image}ENV RELEASE_NODE=shop@127.0.0.1\n` }, 'Node name').join(), /the platform may override/);
-  assert.match(rowsIn(named(`\${RELEASE_NODE:-shop@127.0.0.1}`), 'Node name').join(), /unless the platform sets it/);
+  assert.match(rowsIn(longNameScript(`\${RELEASE_NODE:-shop@127.0.0.1}`), 'Node name').join(), /unless the platform sets it/);
   const ports = '-kernel inet_dist_listen_min 9001 inet_dist_listen_max 9001';
   for (const files of [script(`export ELIXIR_ERL_OPTIONS="${ports}"`), { 'rel/vm.args.eex': ports }]) {
     assert.deepEqual(rowsIn(files, 'Distribution port'), ['9001 (a flag of the VM)']);
@@ -817,22 +880,22 @@ test('doctor reports node-not-distributed if discovery is enabled on a node with
     ['Dockerfile:4', gossip, server],
     ['Dockerfile:3', gossip, withMix('mix do ecto.migrate, phx.server', '')],
     ['Dockerfile:4', dnsCluster, withMix('mix run --no-halt', query)],
-    ['Dockerfile:4', dns, long, server, k8s(workload({ env: podIp + longVariables }))],
+    ['Dockerfile:4', dns, podIpNameScript, server, k8s(workload({ env: podIp + longVariables }))],
     ['k8s/app.yaml:15', base, dns, k8s(workload({ container: 'command: [mix, phx.server]\n' }))],
     ['start.sh:2', gossip, withMix('["./start.sh"]'), { 'start.sh': 'mix run seeds.exs # --name\nexec mix phx.server\n' }],
     ['Procfile:2', gossip, { Procfile: 'release: mix ecto.migrate\nweb: mix phx.server\n' }],
     ['Procfile:1', gossip, { Procfile: 'web: RELEASE_DISTRIBUTION=none bin/shop start\n' }],
     ['shop.service:2', gossip, { 'shop.service': '[Service]\nExecStart=/usr/bin/mix run --no-halt\n' }],
-    ['Dockerfile:4', switched, withMix('mix phx.server', 'ENV MIX_ENV=prod CLUSTER=on\n')],
+    ['Dockerfile:4', conditionalGossip, withMix('mix phx.server', 'ENV MIX_ENV=prod CLUSTER=on\n')],
     [
       'rel/env.sh.eex:3',
-      switched,
+      conditionalGossip,
       script('case CLUSTER in on) export RELEASE_DISTRIBUTION=name ;;', '*) export RELEASE_DISTRIBUTION=none ;; esac'),
     ],
     ['lib/shop/application.ex:4', base, dnsCluster, none, k8s(workload({ env: cookie.replace('RELEASE_COOKIE', 'DNS_CLUSTER_QUERY') }))],
-    [undefined, switched, server],
-    [undefined, switched, none],
-    [undefined, switched, withMix('mix phx.server', 'ENV MIX_ENV=prod CLUSTER=off\n')],
+    [undefined, conditionalGossip, server],
+    [undefined, conditionalGossip, none],
+    [undefined, conditionalGossip, withMix('mix phx.server', 'ENV MIX_ENV=prod CLUSTER=off\n')],
     [undefined, dnsCluster, none],
     [undefined, dnsCluster, server],
     [undefined, base, dnsCluster, none, k8s()],
@@ -845,7 +908,7 @@ test('doctor reports node-not-distributed if discovery is enabled on a node with
     [undefined, gossip, withMix('mix phx.server', 'ENV MIX_ENV=prod\nENTRYPOINT ["/unknown.sh"]\n')],
     [undefined, gossip, server, k8s(envFrom('secretRef'))],
     [undefined, gossip, server, { 'lib/boot.ex': 'defmodule Boot do\n  def run(name), do: Node.start(name)\nend\n' }],
-    [undefined, gossip, base, long, { Procfile: 'web: mix phx.server\n' }],
+    [undefined, gossip, base, podIpNameScript, { Procfile: 'web: mix phx.server\n' }],
     [undefined, gossip, withMix('mix phx.server', ''), { 'compose.yaml': 'services:\n  shop:\n    build: .\n' }],
     [undefined, gossip, base, compose('RELEASE_DISTRIBUTION: none', 'RELEASE_DISTRIBUTION: sname')],
   ];
@@ -876,7 +939,7 @@ test('distribution that defaults to off is a cause unless a file enables it, and
 test('a diagnosis of a project says how much it checked', () => {
   const checkedIn = (files: Files) => diagnoseProject({ findings: [], formation: formationIn(files) }).checked;
   assert.equal(checkedIn({ 'mix.exs': mix() })?.isNothing, true);
-  const healthy = checkedIn({ ...base, ...dns, ...long, ...k8s() });
+  const healthy = checkedIn({ ...base, ...dns, ...podIpNameScript, ...k8s() });
   assert.equal(healthy?.isNothing, false);
   assert.match(healthy.text, /^Checked 8 of 12 settings, in 3 files \(k8s\/app\.yaml, rel\/env\.sh\.eex, config\/runtime\.exs\)/);
   assert.match(checkedIn({ ...base, ...script('export RELEASE_DISTRIBUTION=none') })?.text ?? '', /each node runs alone/);
@@ -884,7 +947,7 @@ test('a diagnosis of a project says how much it checked', () => {
 
 test('without a Dockerfile, a fallback to loopback is reported if the manifest shows all variables', () => {
   const found = (files: Files) => formationIn({ 'mix.exs': mix(), ...dns, ...files }).contradictions.map(({ id }) => id);
-  const fallingBack = (name: string) => named(`shop@\${${name}:-127.0.0.1}`);
+  const fallingBack = (name: string) => longNameScript(`shop@\${${name}:-127.0.0.1}`);
   const branching = script(
     'export RELEASE_DISTRIBUTION=name',
     'if [ -n "$IP" ]; then export RELEASE_NODE=shop@$IP',
@@ -898,5 +961,5 @@ test('without a Dockerfile, a fallback to loopback is reported if the manifest s
   assert.deepEqual(found({ ...fallingBack('POD_IP'), ...k8s() }), []);
   assert.deepEqual(found({ ...fallingBack('MY_IP'), ...k8s(envFrom('secretRef')) }), []);
   assert.deepEqual(found({ ...fallingBack('MY_IP'), ...k8s(), 'start.sh': 'export MY_IP=$(hostname -i)\n' }), []);
-  assert.deepEqual(found({ ...named('shop@$MY_IP'), ...k8s() }), []);
+  assert.deepEqual(found({ ...longNameScript('shop@$MY_IP'), ...k8s() }), []);
 });

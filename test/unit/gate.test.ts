@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { refusalOf } from '../../core/lint/gate/gate';
 import type { EditClass } from '../../core/lint/rule';
-import { offerOf } from '../../core/lint/suggestion';
-import { offerContextOf } from '../support/suggestions';
+import { prepareSuggestion } from '../../core/lint/suggestion';
+import { suggestionContextOf } from '../support/suggestions';
 import { mixFile } from '../support/variations';
 
 interface Edit {
@@ -23,7 +23,7 @@ function reasonFor(code: string, { others = {}, ...label }: Edit = {}): string |
   });
   const project = Object.fromEntries(files.map((file) => [file.path, file.before]));
   const edited = files.filter(({ before, after }) => before !== after);
-  return refusalOf({ title: 'Edit', ...label }, edited, offerContextOf({ path, project }, project[path] ?? ''))?.reason;
+  return refusalOf({ title: 'Edit', ...label }, edited, suggestionContextOf({ path, project }, project[path] ?? ''))?.reason;
 }
 
 const shelf = {
@@ -108,7 +108,7 @@ for (const [reason, code, edit] of refused)
 for (const [code, edit] of passing) test(`the gate accepts: ${JSON.stringify(code)}`, () => assert.equal(reasonFor(code, edit), undefined));
 
 test('previewing an edit does not modify the original project', () => {
-  const { project } = offerContextOf({ project: shelf }, '').options.context;
+  const { project } = suggestionContextOf({ project: shelf }, '').options.context;
   const supposed = project?.supposing(new Map([['lib/shelf.ex', 'defmodule Shelf do\n  def added, do: 1\nend\n']]));
   assert.deepEqual([supposed?.code.mentions('added'), project?.code.mentions('added')], [true, false]);
   assert.deepEqual([project?.code.mentions('hidden'), supposed?.code.mentions('hidden')], [true, false]);
@@ -119,9 +119,9 @@ test('an edit that replaces a mocked call gets a caveat naming the test file', (
   const at = text.indexOf('[])') + 2;
   const caveatBeside = (mock: string, newText = ', 5_000') => {
     const project = { [path]: text, ...mixFile(), 'test/stock_test.exs': mock };
-    const offer = offerOf(
+    const offer = prepareSuggestion(
       { title: 'Edit', class: 'fix', edits: [{ range: { start: at, end: at }, newText }] },
-      offerContextOf({ path, project }, text),
+      suggestionContextOf({ path, project }, text),
     );
     assert.ok('edits' in offer);
     return offer.caveat;

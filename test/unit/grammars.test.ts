@@ -35,8 +35,8 @@ async function grammar(injections: readonly Contribution[]): Promise<IGrammar> {
   return loaded;
 }
 
-const plain = await grammar([]);
-const marked = await grammar(injected);
+const baseGrammar = await grammar([]);
+const injectedGrammar = await grammar(injected);
 
 /** Returns each character with its scopes, excluding those that Netsplit adds. */
 function characters(within: IGrammar, text: string): readonly string[] {
@@ -64,10 +64,10 @@ function tokenize(within: IGrammar, text: string): readonly Piece[] {
 }
 
 /** Returns the text of the tokens that have `scope` or a subscope of it, in source order. */
-function under(scope: string, text: string): readonly string[] {
+function textsInScope(scope: string, text: string): readonly string[] {
   let last: Piece | undefined;
   const found: string[] = [];
-  for (const piece of tokenize(marked, text)) {
+  for (const piece of tokenize(injectedGrammar, text)) {
     const isUnder = piece.scopes.some((one) => one === scope || one.startsWith(`${scope}.`));
     // An atom's colon is a separate token, so join it to the name.
     if (isUnder) found.push(last?.text === ':' && found.at(-1) === ':' ? `${found.pop()}${piece.text}` : piece.text);
@@ -76,8 +76,8 @@ function under(scope: string, text: string): readonly string[] {
   return found;
 }
 
-const modules = (text: string) => under('support.class.distributed', text);
-const functions = (text: string) => under('support.function.distributed', text);
+const modules = (text: string) => textsInScope('support.class.distributed', text);
+const functions = (text: string) => textsInScope('support.function.distributed', text);
 
 test('calls to distributed APIs are highlighted', () => {
   const text = `:global.register_name(:leader, self(), &:global.random_notify_name/3)
@@ -154,25 +154,27 @@ test('the injections preserve every scope of the Elixir grammar', () => {
     'case Horde.Registry.lookup(r, k) do\n  [] -> Node.self()\n  [{pid, _}] when node(pid) != :x -> :rpc.call(node(pid), A, :b, [])\nend',
   ];
   for (const text of texts) {
-    const without = characters(plain, text);
-    const changed = characters(marked, text).filter((character, i) => character !== without[i]);
+    const without = characters(baseGrammar, text);
+    const changed = characters(injectedGrammar, text).filter((character, i) => character !== without[i]);
     assert.deepEqual(changed, []);
   }
 });
 
 test('a suppression comment has scopes for its directive, rule ids and reason separator', () => {
   const text = '  # netsplit:disable-for-next-line clock-wall-elapsed, rpc-in-loop -- the log shows -- wall-clock time';
-  assert.deepEqual(under('keyword.other.directive.netsplit', text), ['netsplit:disable-for-next-line']);
-  assert.deepEqual(under('variable.other.constant.rule.netsplit', text), ['clock-wall-elapsed', 'rpc-in-loop']);
-  assert.deepEqual(under('punctuation.separator.reason.netsplit', text), ['--']);
+  assert.deepEqual(textsInScope('keyword.other.directive.netsplit', text), ['netsplit:disable-for-next-line']);
+  assert.deepEqual(textsInScope('variable.other.constant.rule.netsplit', text), ['clock-wall-elapsed', 'rpc-in-loop']);
+  assert.deepEqual(textsInScope('punctuation.separator.reason.netsplit', text), ['--']);
   assert.ok(
-    tokenize(marked, text)
+    tokenize(injectedGrammar, text)
       .slice(1)
       .every(({ scopes }) => scopes.some((scope) => scope.startsWith('comment.line'))),
   );
   for (const instruction of ['disable-for-this-line', 'disable-for-this-file', 'disable-for-lines:3']) {
-    assert.deepEqual(under('keyword.other.directive.netsplit', `x = 1 # netsplit:${instruction} rpc-in-loop`), [`netsplit:${instruction}`]);
-    assert.deepEqual(under('variable.other.constant.rule.netsplit', `## netsplit:${instruction} rpc-in-loop`), ['rpc-in-loop']);
+    assert.deepEqual(textsInScope('keyword.other.directive.netsplit', `x = 1 # netsplit:${instruction} rpc-in-loop`), [
+      `netsplit:${instruction}`,
+    ]);
+    assert.deepEqual(textsInScope('variable.other.constant.rule.netsplit', `## netsplit:${instruction} rpc-in-loop`), ['rpc-in-loop']);
   }
 });
 
@@ -186,6 +188,6 @@ test('malformed or quoted suppression comments get no extra scopes', () => {
     '"# netsplit:disable-for-next-line rpc-in-loop"',
     '@doc """\n# netsplit:disable-for-next-line rpc-in-loop\n"""',
   ]) {
-    assert.deepEqual(tokenize(marked, text), tokenize(plain, text), text);
+    assert.deepEqual(tokenize(injectedGrammar, text), tokenize(baseGrammar, text), text);
   }
 });

@@ -39,7 +39,7 @@ function stepsFor(rule: Rule, example: Example, text: string): number {
  * Estimates the steps for 1,000 copies by fitting a quadratic to the counts at 1, 2 and 3 times `apart` copies. A quadratic is enough
  * because no rule nests three loops.
  */
-function foretold(stepsAt: (times: number) => number, apart: number): number {
+function extrapolateSteps(stepsAt: (times: number) => number, apart: number): number {
   const [first, second, third] = [1, 2, 3].map((times) => stepsAt(times * apart)) as [number, number, number];
   const further = 1000 / apart - 1;
   return first + further * (second - first) + ((further * (further - 1)) / 2) * (third - 2 * second + first);
@@ -55,7 +55,7 @@ for (const rule of rules) {
       for (const repeat of [inOneFunction, inManyFunctions]) {
         const stepsAt = (times: number) => stepsFor(rule, example, repeat(text, times, extract));
         // Work that a rule caps distorts the counts for few copies, so retry the estimate with more.
-        if ([2, 30, 60].some((apart) => foretold(stepsAt, apart) <= ruleBudget)) continue;
+        if ([2, 30, 60].some((apart) => extrapolateSteps(stepsAt, apart) <= ruleBudget)) continue;
         const steps = stepsAt(1000);
         assert.ok(steps <= ruleBudget, `${nameOf(example)}, ${repeat.name}: ${steps} steps`);
       }

@@ -14,8 +14,8 @@ import { withEdits } from '../support/rule-cases';
 
 const extract = await createExtractor();
 
-type Written = Pick<Example, 'title' | 'bad' | 'good'>;
-type Sample = Rule & { readonly rationale: string; readonly references: readonly string[]; readonly examples: readonly Written[] };
+type ExampleSource = Pick<Example, 'title' | 'bad' | 'good'>;
+type Sample = Rule & { readonly rationale: string; readonly references: readonly string[]; readonly examples: readonly ExampleSource[] };
 
 function defectsIn(rule: Sample, others: readonly Rule[] = []): readonly string[] {
   const place = { file: 'sample.md', line: 3, path: defaultPath, ranges: { body: { start: 0, end: 0 } } };
@@ -62,8 +62,8 @@ const sample: Sample = {
   },
 };
 
-const [example] = sample.examples as [Written];
-const withExample = (changed: Written): Sample => ({ ...sample, examples: [changed] });
+const [example] = sample.examples as [ExampleSource];
+const withExample = (changed: ExampleSource): Sample => ({ ...sample, examples: [changed] });
 
 /** The sample with each of its findings changed. */
 function withFindings(change: (finding: Finding, text: string) => readonly Finding[], rule = sample): Sample {

@@ -1,12 +1,12 @@
 /** Enforces the import boundaries described in docs/contributing/architecture.md. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { circlesIn, type Import, importsIn, readSources, unusedExportsIn } from '../support/imports';
+import { type Import, importCyclesIn, importsIn, readSources, unusedExportsIn } from '../support/imports';
 
 const files = readSources(['core', 'design', 'doctor', 'host', 'lab', 'server', 'cli', 'client', 'scripts']);
 const isLocal = (from: string): boolean => /^(?:core|design|doctor|host|lab|server|cli|client|scripts|test)\//.test(from);
 
-interface Border {
+interface ImportBoundary {
   readonly name: string;
   /** Matches the importing files that the boundary applies to. */
   readonly files: RegExp;
@@ -19,7 +19,7 @@ interface Border {
  * Within `root`, a folder or file may import only itself and earlier layers. Space-separated names share a layer and may not import each
  * other.
  */
-function layers(root: string, order: readonly string[]): Border['allows'] {
+function layers(root: string, order: readonly string[]): ImportBoundary['allows'] {
   const nameOf = (file: string) => file.slice(root.length + 1).split('/')[0] ?? '';
   const levelOf = (file: string) => order.findIndex((layer) => layer.split(' ').includes(nameOf(file)));
   return ({ from }, file) =>
@@ -28,18 +28,18 @@ function layers(root: string, order: readonly string[]): Border['allows'] {
 }
 
 const only =
-  (allowed: RegExp): Border['allows'] =>
+  (allowed: RegExp): ImportBoundary['allows'] =>
   ({ from }) =>
     allowed.test(from);
 
-const tree = /^core\/elixir\/(?:node|parser|read|highlight|lower|lowering\/.+|layout\/.+)$/;
+const syntaxTreeModules = /^core\/elixir\/(?:node|parser|read|highlight|lower|lowering\/.+|layout\/.+)$/;
 const forRules =
   /^core\/(?:analysis\/|elixir\/(?:ir|facts|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|coverage|rule|suggestion)$)/;
 /** Matches the modules that turn a drill's history into its result or picture. */
-const judging =
+const drillJudgeModules =
   'lab/drill/(?:judge|failure|clash|crossing|made-up-calls|fenced|coverage|traffic-coverage|result|spec|script/timeline|picture/.+)$';
 
-const borders: readonly Border[] = [
+const importBoundaries: readonly ImportBoundary[] = [
   {
     name: 'core imports itself and a few libraries that need no host',
     files: /^core\//,
@@ -68,7 +68,7 @@ const borders: readonly Border[] = [
       'review',
       'workspace',
       'rules',
-      'cures',
+      'race-fixes',
     ]),
     refuses: [
       ['core/analysis/values/origins', 'core/project/project'],
@@ -95,8 +95,8 @@ const borders: readonly Border[] = [
     name: 'only the parser, lowering, layout and highlighter import the syntax tree',
     files: /^core\//,
     allows: ({ from }, file) =>
-      tree.test(file) ||
-      (from !== 'web-tree-sitter' && !tree.test(from)) ||
+      syntaxTreeModules.test(file) ||
+      (from !== 'web-tree-sitter' && !syntaxTreeModules.test(from)) ||
       from === 'core/elixir/layout/layout' ||
       (file === 'core/elixir/extract' && /^core\/elixir\/(?:parser|read|lower)$/.test(from)),
     refuses: [['core/analysis/values/origins', 'core/elixir/node']],
@@ -138,13 +138,13 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'doctor imports no host API, syntax tree, analysis or rules, and only doctor/remedies imports design recipes',
+    name: 'doctor imports no host API, syntax tree, analysis or rules, and only doctor/symptom-code imports design recipes',
     files: /^doctor\//,
     allows: ({ from }, file) =>
       /^(?:doctor\/|design\/shared\/|core\/(?:text|libraries)\/|core\/lint\/(?:evidence|linter)$|core\/project\/formation\/(?:model|rows)$)/.test(
         from,
       ) ||
-      (file === 'doctor/remedies' && /^design\/(?:code\/|decide\/ids$)/.test(from)),
+      (file === 'doctor/symptom-code' && /^design\/(?:code\/|decide\/ids$)/.test(from)),
     refuses: [
       ['doctor/doctor', 'node:fs'],
       ['doctor/project', 'core/elixir/facts'],
@@ -192,8 +192,8 @@ const borders: readonly Border[] = [
   },
   {
     name: 'the result and the picture of a drill come from its history alone',
-    files: new RegExp(`^${judging}`),
-    allows: only(new RegExp(`^(?:core/|lab/history/|lab/oracles/drill/|${judging})`)),
+    files: new RegExp(`^${drillJudgeModules}`),
+    allows: only(new RegExp(`^(?:core/|lab/history/|lab/oracles/drill/|${drillJudgeModules})`)),
     refuses: [['lab/drill/judge', 'lab/drill/cluster']],
   },
   {
@@ -238,7 +238,7 @@ const borders: readonly Border[] = [
 
 const imports = [...files].flatMap(([file, text]) => importsIn(file, text).map((imported) => ({ file, imported })));
 
-for (const border of borders) {
+for (const border of importBoundaries) {
   test(border.name, () => {
     const crossing = (some: typeof imports) =>
       some.flatMap(({ file, imported }) =>
@@ -261,7 +261,7 @@ test('importsIn finds type imports, re-exports and dynamic imports', () => {
 });
 
 test('oracles, results and pictures use no clock, randomness or process state', () => {
-  const pure = new RegExp(`^(?:lab/(?:history|oracles)/|${judging})`);
+  const pure = new RegExp(`^(?:lab/(?:history|oracles)/|${drillJudgeModules})`);
   const impure =
     /\b(?:Date\.now|new Date\(\)|performance\.|Math\.random|set(?:Timeout|Interval|Immediate)\(|process\.(?:env|hrtime|cwd|pid))/;
   assert.match(files.get('lab/drill/drill') ?? '', impure);
@@ -277,8 +277,8 @@ const twoFiles = new Map([
 ]);
 
 test('there are no circular imports, not even of types', () => {
-  assert.deepEqual(circlesIn(twoFiles), ['x/a → x/b → x/a']);
-  assert.deepEqual(circlesIn(files), []);
+  assert.deepEqual(importCyclesIn(twoFiles), ['x/a → x/b → x/a']);
+  assert.deepEqual(importCyclesIn(files), []);
 });
 
 test('the product uses every value that it exports', () => {

@@ -9,7 +9,7 @@ import { createDoctor } from '../../doctor/doctor';
 import { diagnoseText } from '../support/diagnose';
 
 const logs = ['shop1.log', 'shop2.log', 'shop3.log'];
-const both = [...logs, 'probe.txt'];
+const logsAndProbe = [...logs, 'probe.txt'];
 const read = (incident: string, file: string) => readFileSync(`test/fixtures/incidents/${incident}/${file}`, 'utf8');
 
 function diagnose(incident: string, files: readonly string[]): Diagnosis {
@@ -22,7 +22,7 @@ function diagnose(incident: string, files: readonly string[]): Diagnosis {
 }
 
 const idsOf = ({ causes }: Diagnosis) => causes.map(({ id }) => id);
-const strongOf = ({ causes }: Diagnosis) => causes.flatMap(({ id, likelihood }) => (likelihood === 'possible' ? [] : [id]));
+const likelyCauseIds = ({ causes }: Diagnosis) => causes.flatMap(({ id, likelihood }) => (likelihood === 'possible' ? [] : [id]));
 
 const expected: Record<string, readonly [fromLogs: string[], withProbe?: string[]]> = {
   'other-cookie': [['cookies-differ']],
@@ -35,8 +35,8 @@ const expected: Record<string, readonly [fromLogs: string[], withProbe?: string[
 
 for (const [incident, [fromLogs, withProbe = fromLogs]] of Object.entries(expected)) {
   test(`a fault gives its expected causes, without citing startup warnings: ${incident}`, () => {
-    const diagnoses = [diagnose(incident, logs), diagnose(incident, both)];
-    assert.deepEqual(diagnoses.map(strongOf), [fromLogs, withProbe]);
+    const diagnoses = [diagnose(incident, logs), diagnose(incident, logsAndProbe)];
+    assert.deepEqual(diagnoses.map(likelyCauseIds), [fromLogs, withProbe]);
     for (const { causes, unknown } of diagnoses) {
       const cited = causes.flatMap(({ evidence }) => evidence).filter(({ log }) => log?.file === 'shop1.log');
       assert.doesNotMatch(JSON.stringify(cited), /unable to connect to :\\"shop2/);
@@ -48,8 +48,8 @@ for (const [incident, [fromLogs, withProbe = fromLogs]] of Object.entries(expect
 
 test('a healthy staggered start has no cause: as separate files, with pod prefixes, or with the probe', () => {
   const prefixed = logs.map((file) => read('staggered-start', file).replace(/^(?=.)/gm, `[pod/${file}/app] `)).join('');
-  const merged = both.map((file) => read('staggered-start', file)).join('');
-  const all = [logs, both, ['shop1.log', 'probe.txt']].map((files) => diagnose('staggered-start', files));
+  const merged = logsAndProbe.map((file) => read('staggered-start', file)).join('');
+  const all = [logs, logsAndProbe, ['shop1.log', 'probe.txt']].map((files) => diagnose('staggered-start', files));
   for (const { causes, unknown } of [...all, diagnoseText(prefixed), diagnoseText(merged)]) assert.deepEqual([causes, unknown], [[], []]);
 });
 
@@ -73,22 +73,22 @@ test('a connection failure after the peer connected is ongoing, and counted sepa
 
 test('a tick timeout on both nodes blames the link, and the probe rules out differing tick times', () => {
   const timeout = (source: string, peer: string) => `${source} | 10:00:00.000 [error] ** Node :"${peer}" not responding **\n`;
-  assert.deepEqual(strongOf(diagnoseText(timeout('a', 'b@10.0.0.2') + timeout('b', 'a@10.0.0.1'))), ['link-drops-packets']);
+  assert.deepEqual(likelyCauseIds(diagnoseText(timeout('a', 'b@10.0.0.2') + timeout('b', 'a@10.0.0.1'))), ['link-drops-packets']);
   const reconnects = 'b | 10:00:01.000 [info] [libcluster:x] connected to :"a@10.0.0.1"\n';
-  assert.deepEqual(strongOf(diagnoseText(timeout('a', 'b@10.0.0.2') + reconnects)), ['tick-times-differ']);
+  assert.deepEqual(likelyCauseIds(diagnoseText(timeout('a', 'b@10.0.0.2') + reconnects)), ['tick-times-differ']);
   assert.ok(idsOf(diagnose('frozen-and-resumed', ['shop1.log'])).includes('tick-times-differ'));
   assert.ok(!idsOf(diagnose('frozen-and-resumed', ['shop1.log', 'probe.txt'])).includes('tick-times-differ'));
 });
 
 test('a healed Mnesia split is an open question rather than a cause, and the :global log line is cited', () => {
-  const { causes, unknown } = diagnose('epmd-on-other-address', both);
+  const { causes, unknown } = diagnose('epmd-on-other-address', logsAndProbe);
   assert.match(unknown.join(), /does not show whether anything was written/);
   assert.match(causes[0]?.evidence[0]?.text ?? '', /'global' at .* failed to connect to/);
   assert.doesNotMatch(JSON.stringify(causes), /4369/);
 });
 
 test('a node dialled under a different name is listed once', () => {
-  assert.deepEqual(diagnose('short-name', both).nodes?.slice(2), [
+  assert.deepEqual(diagnose('short-name', logsAndProbe).nodes?.slice(2), [
     { name: 'shop3@localhost', sees: [], notes: ['dialled as shop3@127.0.0.13'] },
   ]);
 });
@@ -127,9 +127,9 @@ test('a cause from project files is dropped if the probe disproves it', () => {
 });
 
 test('a single lost connection is blamed, not :global or the uninvolved node', () => {
-  for (const files of [logs, both, ['shop2.log'], ['shop1.log', 'probe.txt']]) {
+  for (const files of [logs, logsAndProbe, ['shop2.log'], ['shop1.log', 'probe.txt']]) {
     const diagnosis = diagnose('one-link-closed', files);
-    assert.deepEqual(strongOf(diagnosis), ['connection-lost', 'mnesia-diverged']);
+    assert.deepEqual(likelyCauseIds(diagnosis), ['connection-lost', 'mnesia-diverged']);
     const [first] = diagnosis.causes;
     assert.match(first?.evidence[0]?.text ?? '', /between shop1@127.0.0.11 and shop3@127.0.0.13/);
     assert.match(first?.confirm.command ?? '', /shop1@127.0.0.11.*shop3@127.0.0.13/);
@@ -138,16 +138,16 @@ test('a single lost connection is blamed, not :global or the uninvolved node', (
 });
 
 test('a node that logs that distribution is off counts as running, and gets a shell command to confirm it', () => {
-  const withoutOwnName = both.map((file) => read('distribution-off', file).replace(/.*shop3.*not part of network/g, '')).join('');
-  for (const diagnosis of [diagnose('distribution-off', both), diagnoseText(withoutOwnName)]) {
-    assert.deepEqual(strongOf(diagnosis), ['node-not-distributed']);
+  const withoutOwnName = logsAndProbe.map((file) => read('distribution-off', file).replace(/.*shop3.*not part of network/g, '')).join('');
+  for (const diagnosis of [diagnose('distribution-off', logsAndProbe), diagnoseText(withoutOwnName)]) {
+    assert.deepEqual(likelyCauseIds(diagnosis), ['node-not-distributed']);
     assert.ok(!idsOf(diagnosis).includes('peer-not-running'));
     assert.equal(diagnosis.causes[0]?.confirm.language, 'sh');
   }
 });
 
 test('an application exit is the only cause, names its node, and cites no connection line or secret', () => {
-  for (const files of [logs, both]) {
+  for (const files of [logs, logsAndProbe]) {
     const diagnosis = diagnose('application-exits', files);
     assert.deepEqual(idsOf(diagnosis), ['application-exited']);
     assert.equal(diagnosis.causes[0]?.confirm.on, 'shop3@127.0.0.13');
@@ -197,9 +197,9 @@ const stalled: Record<string, readonly [cause: string, evidence: RegExp]> = {
 
 for (const [incident, [cause, evidence]] of Object.entries(stalled)) {
   test(`a stall ranks above its effects, and is not mistaken for a cookie mismatch: ${incident}`, () => {
-    const diagnosis = diagnose(incident, both);
+    const diagnosis = diagnose(incident, logsAndProbe);
     assert.equal(diagnosis.causes[0]?.id, cause);
     assert.match(diagnosis.causes[0]?.evidence[0]?.text ?? '', evidence);
-    assert.doesNotMatch(strongOf(diagnosis).join(), /cookie|node-not-responding|epmd-unreachable|node-not-distributed/);
+    assert.doesNotMatch(likelyCauseIds(diagnosis).join(), /cookie|node-not-responding|epmd-unreachable|node-not-distributed/);
   });
 }

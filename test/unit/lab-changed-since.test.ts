@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { changeLines, describeChange } from '../../cli/src/race/change';
 import { coverageOf } from '../../lab/race/coverage';
-import type { CompiledFunction, CompiledModule, ProjectCode, SourceFile, Unit } from '../../lab/race/from-tests/changed/code';
+import type { CompiledFunction, CompiledModule, ProjectCode, SourceFile, SourceUnit } from '../../lab/race/from-tests/changed/code';
 import { editedNodes } from '../../lab/race/from-tests/changed/edits';
-import { effectOf, isInert, names } from '../../lab/race/from-tests/changed/files';
+import { changeScopeOf, isDocOrAsset, mentionsFile } from '../../lab/race/from-tests/changed/files';
 import { type ChangedFile, Impact } from '../../lab/race/from-tests/changed/impact';
 import { mayMatch } from '../../lab/race/from-tests/changed/routes';
 import { ChangeSelection } from '../../lab/race/from-tests/changed/selection';
@@ -19,7 +19,7 @@ const places = { applications: ['.'], dependencies: ['deps', '../shared'], confi
 const split = (name: string) => name.split(/\.(?=[^.]*$)/) as [string, string];
 const calls = (...list: readonly string[]) => ({ calls: list.map(split) });
 
-const unit = (module: string, name: string, more: Partial<Unit> = {}): Unit => ({
+const unit = (module: string, name: string, more: Partial<SourceUnit> = {}): SourceUnit => ({
   ...none,
   module,
   name,
@@ -29,7 +29,7 @@ const unit = (module: string, name: string, more: Partial<Unit> = {}): Unit => (
   requests: [],
   ...more,
 });
-const file = (path: string, units: readonly Unit[], more: Partial<SourceFile> = {}): SourceFile => ({
+const file = (path: string, units: readonly SourceUnit[], more: Partial<SourceFile> = {}): SourceFile => ({
   path,
   units,
   names: noNames,
@@ -42,7 +42,7 @@ type Functions = Readonly<Record<string, Partial<CompiledFunction>>>;
 type Modules = Readonly<Record<string, readonly [Functions, Partial<CompiledModule>?]>>;
 
 /** Each module is in a file of its own, and each test file has one test. A function whose name starts with `__` has no source. */
-function project(modules: Modules, tests: Readonly<Record<string, Partial<Unit>>>, more: Partial<ProjectCode> = {}): ProjectCode {
+function project(modules: Modules, tests: Readonly<Record<string, Partial<SourceUnit>>>, more: Partial<ProjectCode> = {}): ProjectCode {
   const compiled = Object.entries(modules).map(
     ([name, [functions, rest]]): CompiledModule => ({
       ...{ name, path: `lib/${name}.ex`, kind: 'plain', hasBehaviour: false, implements: null, resources: [], routes: [] },
@@ -73,8 +73,8 @@ function project(modules: Modules, tests: Readonly<Record<string, Partial<Unit>>
 }
 
 /** Returns the impact of editing the named units. `Shop.buy` is a function, and `Shop.` is the module body outside functions. */
-function changing(code: ProjectCode, ...changed: readonly string[]): Impact {
-  const isChanged = ({ module, name }: Unit) => changed.includes(`${module}.${name}`);
+function impactOfChanging(code: ProjectCode, ...changed: readonly string[]): Impact {
+  const isChanged = ({ module, name }: SourceUnit) => changed.includes(`${module}.${name}`);
   const former = code.files
     .filter(({ units }) => units.some(isChanged))
     .map((each) => ({ ...each, units: each.units.map((one) => (isChanged(one) ? { ...one, digest: 'old' } : one)) }));
@@ -121,12 +121,12 @@ test('a change selects the tests that reach the changed function, also through d
     ['Card.refund', []],
     ['add.test 1', ['add']],
   ] as const)
-    assert.deepEqual(testsOf(changing(shop, changed)), expected, changed);
+    assert.deepEqual(testsOf(impactOfChanging(shop, changed)), expected, changed);
 });
 
 test('a fully dynamic call is assumed to reach any function', () => {
   const code = project({ Rpc: [{ run: { dynamic: [{ name: null, arity: null }] } }], Card: [{ refund: {} }] }, { rpc: calls('Rpc.run') });
-  assert.deepEqual(testsOf(changing(code, 'Card.refund')), ['rpc']);
+  assert.deepEqual(testsOf(impactOfChanging(code, 'Card.refund')), ['rpc']);
 });
 
 const request = (path: string | null, isSure = true) => ({ requests: [{ path, isSure }], mentions: ['Endpoint'] });
@@ -160,9 +160,9 @@ const web = project(
 );
 
 test('a request reaches the pipelines and its own route, and any route if its path is not known', () => {
-  assert.deepEqual(testsOf(changing(web, 'Shop.buy')), ['cart', 'followed', 'rewritten']);
-  assert.deepEqual(testsOf(changing(web, 'Auth.call')), ['cart', 'home', 'followed', 'rewritten', 'form', 'direct']);
-  assert.deepEqual(testsOf(changing(web, 'Home.mount')), ['home', 'followed', 'rewritten', 'form']);
+  assert.deepEqual(testsOf(impactOfChanging(web, 'Shop.buy')), ['cart', 'followed', 'rewritten']);
+  assert.deepEqual(testsOf(impactOfChanging(web, 'Auth.call')), ['cart', 'home', 'followed', 'rewritten', 'form', 'direct']);
+  assert.deepEqual(testsOf(impactOfChanging(web, 'Home.mount')), ['home', 'followed', 'rewritten', 'form']);
   for (const [route, path, expected] of [
     ['/items/:id/edit', '/items/*/edit', true],
     ['/items/new', '/items/*', true],
@@ -179,7 +179,7 @@ test('a call is selected if it can run changed code, or changed code gives it it
   const inTest = (name: string) => ({ place: { path: `test/${name}_test.exs`, line: 1 } });
   assert.deepEqual(
     selected(
-      changing(shop, 'Shop.take'),
+      impactOfChanging(shop, 'Shop.take'),
       call('Shop.buy'),
       call('Shop.add'),
       call('Shop.add', { argumentsText: null }),
@@ -187,11 +187,18 @@ test('a call is selected if it can run changed code, or changed code gives it it
     ),
     [true, false, true, true],
   );
-  assert.deepEqual(selected(changing(shop, 'Item.changeset'), call('Item.an_action'), call('Card.an_action')), [true, false]);
-  assert.deepEqual(selected(changing(shop, 'add.test 1'), call('Shop.add', inTest('add')), call('Shop.add', inTest('buy'))), [true, false]);
+  assert.deepEqual(selected(impactOfChanging(shop, 'Item.changeset'), call('Item.an_action'), call('Card.an_action')), [true, false]);
+  assert.deepEqual(selected(impactOfChanging(shop, 'add.test 1'), call('Shop.add', inTest('add')), call('Shop.add', inTest('buy'))), [
+    true,
+    false,
+  ]);
   const given = (argumentsText: string) => call('Mail.send', { argumentsText });
-  assert.deepEqual(selected(changing(shop, 'Item.'), given('%Item{}'), given('%Ecto.Changeset{}'), given('Card')), [true, true, false]);
-  assert.deepEqual(selected(changing(web, 'Cart.mount'), call('Shop.buy'), call('Shop.log')), [true, false]);
+  assert.deepEqual(selected(impactOfChanging(shop, 'Item.'), given('%Item{}'), given('%Ecto.Changeset{}'), given('Card')), [
+    true,
+    true,
+    false,
+  ]);
+  assert.deepEqual(selected(impactOfChanging(web, 'Cart.mount'), call('Shop.buy'), call('Shop.log')), [true, false]);
 });
 
 test('a change to code that runs at startup or in every call selects all tests', () => {
@@ -206,14 +213,14 @@ test('a change to code that runs at startup or in every call selects all tests',
     { any: {} },
     { starts: ['App'], configured: [{ isOwn: false, key: ':json_library', modules: ['Json'] }] },
   );
-  for (const name of ['App.start', 'Cache.init', 'Audit.handle', 'Json.encode']) assert.equal(changing(code, name).all, name);
-  assert.deepEqual(testsOf(changing(code, 'Sweeper.sweep')), []);
+  for (const name of ['App.start', 'Cache.init', 'Audit.handle', 'Json.encode']) assert.equal(impactOfChanging(code, name).all, name);
+  assert.deepEqual(testsOf(impactOfChanging(code, 'Sweeper.sweep')), []);
 });
 
 test("a change to a supervised child's `init` selects all tests, but one to its other functions does not", () => {
   const modules: Modules = { App: [{ start: { mentions: ['Locks'] } }], Locks: [{ init: {}, take: {} }], Shop: [{ buy: {} }] };
   const code = project(modules, { buy: calls('Shop.buy') }, { starts: ['App'] });
-  assert.deepEqual([changing(code, 'Locks.init').all, changing(code, 'Locks.take').all], ['Locks.init', undefined]);
+  assert.deepEqual([impactOfChanging(code, 'Locks.init').all, impactOfChanging(code, 'Locks.take').all], ['Locks.init', undefined]);
 });
 
 test('removing an attribute that a macro reads counts as a change to its module', () => {
@@ -251,16 +258,16 @@ test('the path of a changed non-compiled file determines what it selects', () =>
     ],
     none: ['test/netsplit/shop.race.exs', '../shared/test/a_test.exs'],
   };
-  for (const [effect, files] of Object.entries(expected)) for (const each of files) assert.equal(effectOf(each, places), effect, each);
-  assert.deepEqual(['README.md', 'assets/app.js', 'priv/terms.md', 'docs/gen.exs', 'VERSION'].map(isInert), [
+  for (const [effect, files] of Object.entries(expected)) for (const each of files) assert.equal(changeScopeOf(each, places), effect, each);
+  assert.deepEqual(['README.md', 'assets/app.js', 'priv/terms.md', 'docs/gen.exs', 'VERSION'].map(isDocOrAsset), [
     true,
     true,
     false,
     false,
     false,
   ]);
-  assert.equal(names('lib/a.ex', 'File.read!("data/rates.csv")', 'data/rates.csv'), true);
-  assert.equal(names('mix.exs', 'extras: ["README.md"]', 'README.md'), false);
+  assert.equal(mentionsFile('lib/a.ex', 'File.read!("data/rates.csv")', 'data/rates.csv'), true);
+  assert.equal(mentionsFile('mix.exs', 'extras: ["README.md"]', 'README.md'), false);
 
   const after = (path: string, ...namedBy: readonly string[]) => new Impact(shop, [{ path, namedBy } satisfies ChangedFile], places);
   assert.equal(after('priv/rates.csv').all, 'priv/rates.csv');
@@ -273,7 +280,7 @@ test('the path of a changed non-compiled file determines what it selects', () =>
 
 test('a pair runs if either call is selected, and skipped tests and scenarios are listed', async () => {
   const changed = { since: 'main', commit: '1', files: ['lib/Shop.ex'] };
-  const selection = new ChangeSelection(changing(shop, 'Shop.take', 'Card.refund'), changed, shop.tests, []);
+  const selection = new ChangeSelection(impactOfChanging(shop, 'Shop.take', 'Card.refund'), changed, shop.tests, []);
   for await (const _ of selection.noting([call('Shop.buy'), call('Shop.add')]));
   const recorded = (name: string) => ({ kind: 'recorded', module: 'Shop', function: name, arity: 1, argumentsFile: '' }) as const;
   const pair = (a: string, b: string): Scenario => ({ id: a + b, name: `${a} with ${b}`, a: recorded(a), b: recorded(b) });
@@ -301,7 +308,7 @@ test('a pair runs if either call is selected, and skipped tests and scenarios ar
 
 test('named test files, folders and lines narrow the selection', () => {
   const args = (...asked: readonly string[]) =>
-    new ChangeSelection(changing(shop, 'Shop.'), { since: 'main', commit: '1', files: [] }, shop.tests, asked).args;
+    new ChangeSelection(impactOfChanging(shop, 'Shop.'), { since: 'main', commit: '1', files: [] }, shop.tests, asked).args;
   assert.deepEqual(args('test/buy_test.exs:4', 'test/pay_test.exs'), ['test/buy_test.exs:4']);
   assert.deepEqual(args('test'), ['test/buy_test.exs', 'test/add_test.exs', 'test/ship_test.exs']);
   assert.deepEqual(args('integration/slow_test.exs'), ['integration/slow_test.exs']);

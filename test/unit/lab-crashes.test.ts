@@ -7,7 +7,7 @@ import { harmOfRetry } from '../../lab/oracles/race/retry-harm';
 import { describeCrash } from '../../lab/race/crash-failure';
 import { selectCrashes } from '../../lab/race/from-tests/crashes';
 import { durableStepsIn } from '../../lab/race/from-tests/durable';
-import type { CallEvent, Moment, RecordedEvent } from '../../lab/race/from-tests/recording';
+import type { CallEvent, RecordedEvent, TimelineEvent } from '../../lab/race/from-tests/recording';
 import type { Scenario } from '../../lab/race/scenario';
 import { crashAll, type Operation, stepsOf } from '../support/crash-model';
 import { randomFrom } from '../support/random-changes';
@@ -75,7 +75,7 @@ test('the crash oracle skips ignored tables and columns', () => {
   assert.equal(faultsOf(['check', 'mark', 'insert', 'add'], { ignore: ['fees', 'wallets.balance'] }), '');
 });
 
-function reported(program: readonly Operation[], isJob = false) {
+function firstCrashFailure(program: readonly Operation[], isJob = false) {
   const [damaged] = crashAll(program, { isJob });
   assert.ok(damaged, program.join());
   const call = { kind: 'source', text: 'Shop.call()' } as const;
@@ -84,7 +84,10 @@ function reported(program: readonly Operation[], isJob = false) {
 }
 
 test('of two errors, the message names the value that stays wrong rather than a row that is missing', () => {
-  assert.match(reported(['check', 'mark', 'insert', 'set']).message, /`accounts\.plan` is free .* and `WRITE accounts` one transaction\.$/);
+  assert.match(
+    firstCrashFailure(['check', 'mark', 'insert', 'set']).message,
+    /`accounts\.plan` is free .* and `WRITE accounts` one transaction\.$/,
+  );
 });
 
 test('each kind of crash damage gets its expected severity, rule and line', () => {
@@ -109,7 +112,7 @@ test('each kind of crash damage gets its expected severity, rule and line', () =
     ['error race-done-twice 3', ['mail', 'begin', 'insert', 'commit'], true],
   ];
   const actual = cases
-    .map(([, program, isJob]) => reported(program, isJob))
+    .map(([, program, isJob]) => firstCrashFailure(program, isJob))
     .map(({ severity, rule, place }) => `${severity} ${rule} ${place.line}`);
   assert.deepEqual(
     actual,
@@ -118,7 +121,7 @@ test('each kind of crash damage gets its expected severity, rule and line', () =
 });
 
 test('a failure says where the call died, what is wrong and what to do', () => {
-  const lost = reported(['check', 'mark', 'set']);
+  const lost = firstCrashFailure(['check', 'mark', 'set']);
   assert.equal(
     lost.message,
     'Shop.call/0 stays half done if it dies after `WRITE events`, since its retry returns `:ok` without finishing: `accounts.plan` is free where one whole run leaves pro. Make this write and `WRITE accounts` one transaction.',
@@ -128,9 +131,9 @@ test('a failure says where the call died, what is wrong and what to do', () => {
     ['a SELECT events 1', 'a WRITE events 2', 'a the process dies 3', 'b SELECT events 1'],
   );
   assert.match(lost.raceFile?.text ?? '', /\n {2}crash Shop\.call\(\)\n/);
-  assert.match(reported(['check', 'begin', 'mark', 'mail', 'commit']).message, /2 mails instead of 1\. .* was rolled back\./);
-  assert.match(reported(['take', 'add']).message, /the total of `wallets.balance` is 25 where whole runs leave 30\./);
-  assert.deepEqual(reported(['insert'], true).differences, ['fees: 2 rows; after one whole run: 1']);
+  assert.match(firstCrashFailure(['check', 'begin', 'mark', 'mail', 'commit']).message, /2 mails instead of 1\. .* was rolled back\./);
+  assert.match(firstCrashFailure(['take', 'add']).message, /the total of `wallets.balance` is 25 where whole runs leave 30\./);
+  assert.deepEqual(firstCrashFailure(['insert'], true).differences, ['fees: 2 rows; after one whole run: 1']);
 });
 
 test('loops, long calls and session-level advisory locks limit the crash points', () => {
@@ -148,7 +151,7 @@ test('a rolled-back or no-op transaction is not a durable step', () => {
 });
 
 /** `writes` has a digit for each statement: whether it changed rows. */
-function recorded(name: string, writes: string, timeline: readonly Moment[] = [], more: Partial<CallEvent> = {}): CallEvent {
+function recorded(name: string, writes: string, timeline: readonly TimelineEvent[] = [], more: Partial<CallEvent> = {}): CallEvent {
   const statements = [...writes].map((digit, id) => ({ id, wrote: digit === '1' }));
   return {
     type: 'call',

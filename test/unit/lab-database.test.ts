@@ -54,11 +54,11 @@ test('only scratch database names can be dropped', () => {
   }
 });
 
-type Written = Readonly<Record<string, readonly string[]>>;
+type MixAliasTasks = Readonly<Record<string, readonly string[]>>;
 
 /** Returns the migration plan of Shop.Repo, given the `root` Mix aliases. `child` makes it an umbrella application with its own aliases. */
-function migrations(root: Written, child?: Written, mixEnv = 'test') {
-  const project = (application: string | null, aliases: Written) => ({
+function migrations(root: MixAliasTasks, child?: MixAliasTasks, mixEnv = 'test') {
+  const project = (application: string | null, aliases: MixAliasTasks) => ({
     application,
     aliases: Object.fromEntries(Object.entries(aliases).map(([name, tasks]) => [name, tasks.map((task) => task.split(' '))])),
   });

@@ -53,16 +53,17 @@ const files = {
 };
 
 /** Expands shorthand: `@7` to an integer id, and `%7` to a UUID. */
-const long = (text: string) =>
+const expandIds = (text: string) =>
   text.replace(/@(\d+)/g, (_, n) => `${700_000_000 + Number(n)}`).replace(/%(\d)/g, (_, n) => `00000000-0000-4000-8000-00000000000${n}`);
-const short = (text: string) => text.replace(/00000000-0000-4000-8000-0{11}/g, '%').replace(/\b70{6}(\d\d)\b/g, (_, n) => `@${Number(n)}`);
+const abbreviateIds = (text: string) =>
+  text.replace(/00000000-0000-4000-8000-0{11}/g, '%').replace(/\b70{6}(\d\d)\b/g, (_, n) => `@${Number(n)}`);
 
 /** Builds a recorded call. Its arguments are stored as a single Erlang binary that contains `source`. */
 function call(name: string, source: string, ran: readonly Statement[], rows: Snapshot, more: Partial<CallEvent> = {}): CallEvent {
-  const text = long(source);
+  const text = expandIds(source);
   const term = Buffer.concat([Buffer.from([131, 109, 0, 0, 0, text.length]), Buffer.from(text)]);
   const snapshot = JSON.stringify({
-    tables: Object.fromEntries(Object.entries(rows).map(([table, list]) => [`public.${table}`, list.map((row) => `(${long(row)})`)])),
+    tables: Object.fromEntries(Object.entries(rows).map(([table, list]) => [`public.${table}`, list.map((row) => `(${expandIds(row)})`)])),
   });
   const steps = ran.map((statement) => ({ id: Object.keys(statements).indexOf(statement), wrote: !/^(?:get|count)/.test(statement) }));
   return {
@@ -99,11 +100,11 @@ async function derive(calls: readonly CallEvent[], from = files) {
     untried,
   };
 }
-const shown = ({ function: name, argumentsText }: CallEvent) => short(`${name}(${argumentsText})`);
+const formatCall = ({ function: name, argumentsText }: CallEvent) => abbreviateIds(`${name}(${argumentsText})`);
 const pairsOf = async (...calls: readonly CallEvent[]) =>
-  (await derive(calls)).pairs.map(({ kind, a, b }) => `${kind} ${shown(a)} ${shown(b)}`);
+  (await derive(calls)).pairs.map(({ kind, a, b }) => `${kind} ${formatCall(a)} ${formatCall(b)}`);
 const rowsOf = ({ snapshot }: CallEvent, table: string) =>
-  JSON.parse(files.bytes(snapshot.Repo ?? '').toString()).tables[`public.${table}`].map(short);
+  JSON.parse(files.bytes(snapshot.Repo ?? '').toString()).tables[`public.${table}`].map(abbreviateIds);
 
 const team = (...roles: readonly string[]): Snapshot => ({
   teams: ['@1'],
@@ -142,7 +143,7 @@ test('sibling calls are also raced with only their two similar rows left', async
 test('a copied row replaces its peers, and gets another parent where a unique index needs one', async () => {
   const [pair, ...more] = (await derive([remove('@10', team('owner', 'guest', 'owner'))])).copies;
   assert.ok(pair);
-  assert.deepEqual([shown(pair.a), shown(pair.b), more], ['remove(@10)', 'remove(@13)', []]);
+  assert.deepEqual([formatCall(pair.a), formatCall(pair.b), more], ['remove(@10)', 'remove(@13)', []]);
   const [, user] = /^\((.{36}),u0\.org2\)$/.exec(rowsOf(pair.a, 'users')[1]) ?? [];
   assert.deepEqual(rowsOf(pair.a, 'members'), ['(@10,@1,%0,owner)', `(@13,@1,${user},owner)`, '(@11,@1,%1,guest)']);
 });
@@ -153,7 +154,7 @@ test('no row is copied for a call that sees only the row that it changes', async
 
 test('a copy in SQLite keeps the storage class of each value', () => {
   const contents = JSON.parse('{"dialect": "sqlite", "columns": {"t": ["id", "uuid", "name", "note"]}}');
-  const row = withValues(`1,X'${'00'.repeat(16)}','it''s',NULL`, ['2', long('%1'), "it's2", null], 't', contents, {});
+  const row = withValues(`1,X'${'00'.repeat(16)}','it''s',NULL`, ['2', expandIds('%1'), "it's2", null], 't', contents, {});
   assert.equal(row, "2,X'00000000000040008000000000000001','it''s2',NULL");
 });
 
@@ -162,7 +163,7 @@ test("a rival call is rewritten to use the other test's row and its related rows
   const withdraw = decide('withdraw', '"%3", %{"id" => "@2"}', { users: ['%3,c'], offers: ['@2,%3,B,open'] });
   assert.deepEqual(await pairsOf(accept, withdraw), ['rival accept(@1) withdraw("%2", %{"id" => "@1"})']);
   const [pair] = (await derive([accept, withdraw])).pairs;
-  assert.equal(short(files.bytes(pair?.b.arguments ?? '').toString('utf8', 6)), '"%2", %{"id" => "@1"}');
+  assert.equal(abbreviateIds(files.bytes(pair?.b.arguments ?? '').toString('utf8', 6)), '"%2", %{"id" => "@1"}');
   assert.deepEqual([pair?.a.snapshot, pair?.b.place], [accept.snapshot, null]);
 });
 
@@ -193,7 +194,7 @@ test('a limit pair starts one row below the limit, with a distinct slug for each
   const full = { teams: ['@1', '@3'], rooms: ['@11,@1,one', '@12,@1,two', '@13,@3,other'] };
   const refused = (name: string, source: string) => call(name, source, ['countRooms'], full, { refusal: ':limit' });
   const limitOf = async (refusal: CallEvent) =>
-    (await derive([add, refusal])).pairs.map(({ a, b }) => [shown(a), shown(b), ...rowsOf(a, 'rooms')]);
+    (await derive([add, refusal])).pairs.map(({ a, b }) => [formatCall(a), formatCall(b), ...rowsOf(a, 'rooms')]);
   const below = ['@11,@1,one', '@13,@3,other'].map((row) => `(${row})`);
   assert.deepEqual(await limitOf(refused('add', '%{team_id: @1, slug: "six"}')), [
     ['add(%{team_id: @1, slug: "six"})', 'add(%{team_id: @1, slug: "sixb"})', ...below],
@@ -210,7 +211,7 @@ test('a read-then-write call is repeated with its largest amounts, and more ofte
   });
   const calls = [spend(5), spend(30), spend(1), spend(2), call('add', '@2', ['insertRoom'], { teams: ['@2'] })];
   const repeatsOf = async (...more: CallEvent[]) =>
-    (await derive([...calls, ...more])).repeated.map(({ a, repeats }) => `${shown(a)} ${repeats}`);
+    (await derive([...calls, ...more])).repeated.map(({ a, repeats }) => `${formatCall(a)} ${repeats}`);
   assert.deepEqual(await repeatsOf(), ['spend(@1, 30) 150', 'spend(@1, 5) 150']);
   const refusal = call('spend', '@1, 999', ['getOffer'], { offers: ['@1,,A,open'] }, { refusal: ':insufficient' });
   assert.deepEqual(await repeatsOf(refusal), ['spend(@1, 30) 256', 'spend(@1, 5) 256', 'spend(@1, 2) 256']);

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { judge } from '../../lab/drill/judge';
 import type { DrillHistory } from '../../lab/history/drill';
 import type { CallOutline } from '../../lab/history/traffic';
-import { headlines, plain, withLeaders } from '../support/drill-headlines';
+import { defaultModelConfig, failureCases, withLeaders } from '../support/drill-headlines';
 import { historyOf } from '../support/drill-model';
 
 const explored = (history: DrillHistory, functions = ['Shop.total/1']): DrillHistory => ({
@@ -59,7 +59,7 @@ test('a read made true by a start call on the same node may become true on other
 });
 
 test('an exploration that called or wrote nothing says so first, and is not enough for a pass', () => {
-  const base = historyOf(plain);
+  const base = historyOf(defaultModelConfig);
   const idle = { ...base, drill: { ...base.drill, expressions: {}, invariants: [] } };
   const verdictOf = (history: DrillHistory) => {
     const { status, coverage } = judge(history);
@@ -76,7 +76,7 @@ test('an exploration that called or wrote nothing says so first, and is not enou
 });
 
 test('a crash report names the preceding call that --explore generated', () => {
-  const history = headlines.crash!.history();
+  const history = failureCases.crash!.history();
   const events = history.clusters[0]!.events.flatMap((event) =>
     event.type === 'report' && event.report.kind === 'crash'
       ? [{ type: 'calls', at: event.at, since: event.at - 5, node: 'a', outcomes: [{ call: 1, key: 1 }] } as const, event]
@@ -90,7 +90,7 @@ test('a crash report names the preceding call that --explore generated', () => {
 });
 
 test('coverage lists every function that --explore dropped, however many reasons there are', () => {
-  const history = explored(historyOf(plain));
+  const history = explored(historyOf(defaultModelConfig));
   const dropped = Array.from({ length: 12 }, (_, at) => ({ name: `Shop.send_${at}/1`, reason: `it tries to run mail_${at}` }));
   const { coverage } = judge({ ...history, explored: { ...history.explored!, dropped } });
   assert.deepEqual(

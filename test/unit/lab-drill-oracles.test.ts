@@ -7,15 +7,25 @@ import { judge } from '../../lab/drill/judge';
 import type { DrillEvent, DrillHistory, Holder, Look, Process } from '../../lab/history/drill';
 import { isDamaged } from '../../lab/oracles/drill/index';
 import { replay, stateOf } from '../../lab/oracles/drill/state';
-import { headlines } from '../support/drill-headlines';
-import { type Cluster, type Design, designs, historyOf, listsEveryNode, type Plant, placeOf, processOf } from '../support/drill-model';
+import { failureCases } from '../support/drill-headlines';
+import {
+  type Cluster,
+  historyOf,
+  listsEveryNode,
+  type ModelConfig,
+  modelConfigs,
+  type PlantedBug,
+  placeOf,
+  processOf,
+} from '../support/drill-model';
 
-const plain: Design = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'none', dice: [5] };
+const baseDesign: ModelConfig = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'none', dice: [5] };
 
 /** Returns a running node that hosts no singleton, or else the last running node. */
-const other = ({ up, owners }: Cluster) => [...up].reverse().find((node) => !owners.includes(node) && node !== up[0]) ?? up.at(-1) ?? '';
-const onOther = (change: (look: Look, label: string, cluster: Cluster) => Partial<Look>): Plant => ({
-  distort: (look, label, cluster) => (label === other(cluster) ? { ...look, ...change(look, label, cluster) } : look),
+const bystanderNode = ({ up, owners }: Cluster) =>
+  [...up].reverse().find((node) => !owners.includes(node) && node !== up[0]) ?? up.at(-1) ?? '';
+const onBystander = (change: (look: Look, label: string, cluster: Cluster) => Partial<Look>): PlantedBug => ({
+  distort: (look, label, cluster) => (label === bystanderNode(cluster) ? { ...look, ...change(look, label, cluster) } : look),
 });
 const without = (look: Look, ...modules: string[]): Look => ({
   ...look,
@@ -28,10 +38,10 @@ const values = (look: Look, change: (stored: readonly number[]) => readonly numb
 const crash = (cluster: Cluster, node: string) =>
   cluster.report(node, { kind: 'crash', module: 'Peers', reason: '{:erpc, :timeout}', place: placeOf('Peers') });
 const leader = (label: string): Holder => ({ registry: 'role', name: 'leader', pid: label });
-const billingLost: Plant = { distort: (look) => without(look, 'Billing') };
+const billingLost: PlantedBug = { distort: (look) => without(look, 'Billing') };
 
 /** Each row: title, expected rule, expected module, the fault to inject, and any design settings that the fault needs. */
-const faults: readonly (readonly [string, string, string, Plant, Partial<Design>?])[] = [
+const faults: readonly (readonly [string, string, string, PlantedBug, Partial<ModelConfig>?])[] = [
   ['a name without a holder', 'process-lost', 'Billing', billingLost],
   ['a lost name and the singleton below it', 'process-lost', 'Billing', { distort: (look) => without(look, 'Billing', 'Clock') }],
   ['a singleton that runs nowhere', 'process-lost', 'Clock', { distort: (look) => without(look, 'Clock') }],
@@ -42,12 +52,17 @@ const faults: readonly (readonly [string, string, string, Plant, Partial<Design>
     'Election',
     { distort: (look) => ({ ...look, names: look.names.filter(({ registry }) => registry !== 'role') }) },
   ],
-  ['a singleton that runs twice', 'process-duplicated', 'Clock', onOther((look, label) => running(look, `${label}/x`, processOf('Clock')))],
+  [
+    'a singleton that runs twice',
+    'process-duplicated',
+    'Clock',
+    onBystander((look, label) => running(look, `${label}/x`, processOf('Clock'))),
+  ],
   [
     'a name with two holders',
     'process-duplicated',
     'Billing',
-    onOther((look, label) => ({
+    onBystander((look, label) => ({
       names: look.names.map((holder) => (holder.name === 'Billing' ? { ...holder, pid: `${label}/x` } : holder)),
       ...running(look, `${label}/x`, processOf('Billing')),
     })),
@@ -62,14 +77,19 @@ const faults: readonly (readonly [string, string, string, Plant, Partial<Design>
     },
     { scenarios: ['cut'] },
   ],
-  ['a name that one node does not know', 'views-differ', 'Billing', onOther((look) => ({ names: without(look, 'Billing').names }))],
-  ['a group that one node lacks', 'views-differ', 'Worker', onOther(({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') }))],
-  ['a broken mesh, with what follows', 'views-differ', 'Application', onOther(() => ({ peers: [], views: [] }))],
+  ['a name that one node does not know', 'views-differ', 'Billing', onBystander((look) => ({ names: without(look, 'Billing').names }))],
+  [
+    'a group that one node lacks',
+    'views-differ',
+    'Worker',
+    onBystander(({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') })),
+  ],
+  ['a broken mesh, with what follows', 'views-differ', 'Application', onBystander(() => ({ peers: [], views: [] }))],
   [
     'a split Mnesia',
     'mnesia-split',
     'Tables',
-    onOther(({ views }, label) => ({ views: views.map((view) => (view.kind === 'mnesia' ? { ...view, members: [label] } : view)) })),
+    onBystander(({ views }, label) => ({ views: views.map((view) => (view.kind === 'mnesia' ? { ...view, members: [label] } : view)) })),
   ],
   [
     'a cycle of calls',
@@ -90,7 +110,7 @@ const faults: readonly (readonly [string, string, string, Plant, Partial<Design>
     {
       ...billingLost,
       act: (cluster) => {
-        const node = other(cluster);
+        const node = bystanderNode(cluster);
         for (const each of [...cluster.up, node, node]) crash(cluster, each);
         cluster.report(node, { kind: 'supervisor-gave-up', supervisor: 'Root', module: 'Peers', place: placeOf('Peers') });
         cluster.report(node, { kind: 'application-exit', application: 'shop', reason: ':shutdown' });
@@ -118,18 +138,24 @@ const faults: readonly (readonly [string, string, string, Plant, Partial<Design>
     'state that cannot be read',
     'state-lost',
     'Read',
-    onOther(() => ({ observed: { error: 'exit: timeout' } })),
+    onBystander(() => ({ observed: { error: 'exit: timeout' } })),
     { data: 'state', nodes: 4 },
   ],
   ['a lost write', 'write-lost', 'Write', { distort: (look) => values(look, (stored) => stored.slice(1)) }, { data: 'writes' }],
-  ['a write that one node lacks', 'write-lost', 'Write', onOther((look) => values(look, (stored) => stored.slice(1))), { data: 'writes' }],
+  [
+    'a write that one node lacks',
+    'write-lost',
+    'Write',
+    onBystander((look) => values(look, (stored) => stored.slice(1))),
+    { data: 'writes' },
+  ],
   ['a duplicated write', 'write-duplicated', 'Write', { distort: (look) => values(look, (stored) => [1, ...stored]) }, { data: 'writes' }],
   [
     'an unacknowledged write on one node only',
     'state-differs',
     'Write',
     {
-      ...onOther((look) => values(look, (stored) => [...stored, 9999])),
+      ...onBystander((look) => values(look, (stored) => [...stored, 9999])),
       act: (cluster) => cluster.emit({ type: 'write', since: cluster.at, node: 'b', value: 9999, outcome: 'indeterminate' }),
     },
     { data: 'writes' },
@@ -143,7 +169,7 @@ const faults: readonly (readonly [string, string, string, Plant, Partial<Design>
     { data: 'writes', scenarios: ['rolling'] },
   ],
   ['two leaders', 'invariant-broken', 'Election', { distort: (look, label) => ({ ...look, names: [...look.names, leader(label)] }) }],
-  ['a false invariant', 'invariant-broken', 'Stock', onOther(() => ({ broken: ['in stock'] }))],
+  ['a false invariant', 'invariant-broken', 'Stock', onBystander(() => ({ broken: ['in stock'] }))],
   [
     'a failed assertion of a script',
     'assertion-fails',
@@ -156,7 +182,7 @@ const faults: readonly (readonly [string, string, string, Plant, Partial<Design>
 ];
 
 test('a correct application gives no alarm', () => {
-  const property = fc.property(designs, (design) => {
+  const property = fc.property(modelConfigs, (design) => {
     const history = historyOf(design);
     const { failures, status, watched } = judge(history);
     assert.deepEqual(failures, []);
@@ -169,7 +195,7 @@ test('a correct application gives no alarm', () => {
 
 for (const [seed, [name, rule, module, plant, needs]] of faults.entries()) {
   test(`${name} gives one finding`, () => {
-    const property = fc.property(designs, (generated) => {
+    const property = fc.property(modelConfigs, (generated) => {
       const design = { ...generated, ...needs };
       const { failures, status } = judge(historyOf(design, [plant]));
       assert.deepEqual(
@@ -187,13 +213,13 @@ test('each rule of a drill has a planted fault', () => {
   // These two rules need real nodes, so test/lab/drill-from-tests.test.ts covers them.
   const ofTests = ['drill-state-on-one-node', 'drill-state-lost-at-deploy'];
   const ids = labRules.flatMap(({ id }) => (id.startsWith('drill-') && !ofTests.includes(id) ? [id] : []));
-  const withCalls = (['state-reset', 'change-unheard'] as const).flatMap((kind) => judge(headlines[kind]!.history()).failures);
+  const withCalls = (['state-reset', 'change-unheard'] as const).flatMap((kind) => judge(failureCases[kind]!.history()).failures);
   assert.deepEqual([...new Set([...faults.map(([, rule]) => `drill-${rule}`), ...withCalls.map(({ rule }) => rule)])].sort(), ids);
 });
 
 test('a node that never joins a :ra cluster fails the scenario, unless the reference cluster also has a non-member', () => {
   const messages = (soundMembers: readonly string[]) => {
-    const history = historyOf(plain);
+    const history = historyOf(baseDesign);
     const formed = (scenario: 'boot' | 'meet', members: readonly string[], settled: boolean) => {
       const labels = ['a', 'b', 'c'];
       const lookOf = (label: string): Look => ({
@@ -226,7 +252,7 @@ test('a node that never joins a :ra cluster fails the scenario, unless the refer
 });
 
 test('an intermittent failure is counted per repetition, and marks only its own cluster as damaged', () => {
-  const history = historyOf(plain, [{}, billingLost, {}]);
+  const history = historyOf(baseDesign, [{}, billingLost, {}]);
   const { failures, scenarios } = judge(history);
   assert.deepEqual(
     failures.map(({ message, runs, cluster }) => ({ message, runs, cluster })),
@@ -260,7 +286,7 @@ const withLooks = (history: DrillHistory, change: (look: Look, label: string) =>
   );
 
 test('nine lost processes of one module are one finding, however long their names are', () => {
-  const history = historyOf({ ...plain, registry: 'horde' }, [{ distort: (look) => without(look, 'Game') }]);
+  const history = historyOf({ ...baseDesign, registry: 'horde' }, [{ distort: (look) => without(look, 'Game') }]);
   const nine = (holder: Holder) => [...'123456789'].map((id) => ({ ...holder, name: `{:game, "${id.repeat(200)}"}` }));
   const { failures } = judge(
     withLooks(history, (look) => ({
@@ -275,8 +301,8 @@ test('nine lost processes of one module are one finding, however long their name
 });
 
 test('a process that outlives its name is not reported as a missing takeover', () => {
-  const unregistered: Plant = { distort: (look) => ({ ...look, names: without(look, 'Billing').names }) };
-  const cut = historyOf({ ...plain, registry: 'horde', scenarios: ['cut'] }, [unregistered]);
+  const unregistered: PlantedBug = { distort: (look) => ({ ...look, names: without(look, 'Billing').names }) };
+  const cut = historyOf({ ...baseDesign, registry: 'horde', scenarios: ['cut'] }, [unregistered]);
   // A freeze also ends with its links reopening, so the cut's events can be reused.
   const freeze = edited(cut, (event) => ('scenario' in event && event.scenario === 'cut' ? { ...event, scenario: 'freeze' } : event));
   const messages = [cut, { ...freeze, drill: { ...cut.drill, scenarios: ['freeze' as const] } }].map(
@@ -297,7 +323,7 @@ test("a stuck call to a library's server is a deadlock, unless it also stays stu
       [`${label}/y`]: { module: 'Tracker' },
     },
   });
-  const history = historyOf(plain, [{ distort: blocked }]);
+  const history = historyOf(baseDesign, [{ distort: blocked }]);
   const { events } = withLooks(history, blocked).control;
   const boot = events.slice(0, events.findIndex(({ type }) => type === 'look') + 1);
   const rules = (control: readonly DrillEvent[]) =>
@@ -309,7 +335,7 @@ test("a stuck call to a library's server is a deadlock, unless it also stays stu
 });
 
 test('two holders during a cut are a note, and a failure only with unique_name', () => {
-  const history = historyOf({ ...plain, scenarios: ['cut'] });
+  const history = historyOf({ ...baseDesign, scenarios: ['cut'] });
   assert.match(
     judge(history).scenarios[0]?.notes.join() ?? '',
     /While the nodes were apart, .*Billing.* had more than one holder, on nodes a and b/,
@@ -322,7 +348,7 @@ test('two holders during a cut are a note, and a failure only with unique_name',
 });
 
 test('a drill with nothing to watch has the status `survived`', () => {
-  const history = withLooks(historyOf(plain), (look) => ({ ...look, names: [], views: [], processes: {} }));
+  const history = withLooks(historyOf(baseDesign), (look) => ({ ...look, names: [], views: [], processes: {} }));
   const { status, coverage } = judge({ ...history, drill: { ...history.drill, invariants: [], expressions: {} } });
   assert.equal(status, 'survived');
   assert.match(coverage.join('\n'), /Not watched: no cluster-wide name.*\nNot watched: state and writes/);
@@ -334,24 +360,24 @@ test('a scenario that could not be checked is inconclusive, with a reason', () =
     assert.deepEqual([status, failures], ['inconclusive', []]);
     return scenarios[0]?.reason ?? '';
   };
-  const history = historyOf({ ...plain, data: 'writes' });
+  const history = historyOf({ ...baseDesign, data: 'writes' });
   const refused = edited(history, (event) => (event.type === 'write' ? { ...event, outcome: 'indeterminate', answer: ':error' } : event));
   assert.match(reasonOf(refused), /^No write was acknowledged.*:error/);
   const leaderless = withLooks(history, (look) => ({ ...look, names: look.names.filter(({ registry }) => registry !== 'role') }));
   assert.match(reasonOf(leaderless), /"leader" was never true/);
 
-  const lost = historyOf(plain, [billingLost]);
+  const lost = historyOf(baseDesign, [billingLost]);
   const killedAt = lost.clusters[0]?.events.find((event) => event.type === 'node' && event.state === 'killed')?.at ?? 0;
   const silent = edited(lost, (event) => (event.type === 'look' && event.at > killedAt ? { ...event, answered: ['c'] } : event));
   assert.equal(reasonOf(silent), 'node b did not answer');
-  const flapping: Plant = { distort: (look, _, { at }) => without(look, Math.floor(at / 500) % 2 === 0 ? 'Billing' : 'Clock') };
-  assert.match(reasonOf(historyOf(plain, [flapping])), /^The cluster kept changing and did not settle/);
+  const flapping: PlantedBug = { distort: (look, _, { at }) => without(look, Math.floor(at / 500) % 2 === 0 ? 'Billing' : 'Clock') };
+  assert.match(reasonOf(historyOf(baseDesign, [flapping])), /^The cluster kept changing and did not settle/);
   const stopped = { why: 'interrupted', message: 'Interrupted.' } as const;
   assert.equal(reasonOf({ ...edited(lost, (event) => (event.at > killedAt + 2000 ? [] : event)), stopped }), 'Interrupted.');
 });
 
 test('stateOf matches a full replay for timeline prefixes of any length', () => {
-  const [{ events } = { events: [] }] = historyOf({ ...plain, data: 'writes' }).clusters;
+  const [{ events } = { events: [] }] = historyOf({ ...baseDesign, data: 'writes' }).clusters;
   for (const length of [5, 20, events.length, 9]) {
     const timeline = { repetition: 1, events: events.slice(0, length) };
     assert.deepEqual(stateOf(timeline), [...replay(timeline)].at(-1)?.[1]);
@@ -359,7 +385,7 @@ test('stateOf matches a full replay for timeline prefixes of any length', () => 
 });
 
 test('writes not read back after the last fault are counted as unchecked', () => {
-  const design: Design = { ...plain, data: 'writes' };
+  const design: ModelConfig = { ...baseDesign, data: 'writes' };
   const history = historyOf(design);
   assert.equal(judge(history).watched.writes?.unchecked, 0);
 
@@ -380,23 +406,23 @@ test('writes not read back after the last fault are counted as unchecked', () =>
 });
 
 test('the settle time is mentioned only for failures that outlasted it', () => {
-  const lastDetail = (plant: Plant) => judge(historyOf(plain, [plant])).failures[0]?.details.at(-1) ?? '';
-  for (const plant of [billingLost, onOther(({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') }))])
+  const lastDetail = (plant: PlantedBug) => judge(historyOf(baseDesign, [plant])).failures[0]?.details.at(-1) ?? '';
+  for (const plant of [billingLost, onBystander(({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') }))])
     assert.match(lastDetail(plant), /^The drill waited [\d.]+ s for recovery\. Use --settle/);
-  assert.match(lastDetail({ act: (cluster) => crash(cluster, other(cluster)) }), /^Peers crashed/);
+  assert.match(lastDetail({ act: (cluster) => crash(cluster, bystanderNode(cluster)) }), /^Peers crashed/);
 });
 
 test("a call that is stuck on a library's server is reported at the call, and other waits are not", () => {
   const call = { path: 'lib/sync.ex', line: 21 };
   const failuresOf = (callee: Process, idOf = (_at: number) => '1') => {
-    const plant = onOther((look, label, { at }) => ({
+    const plant = onBystander((look, label, { at }) => ({
       processes: {
         ...look.processes,
         [`${label}/x`]: processOf('Sync', { waits: { id: idOf(at), on: `${label}/y`, place: call } }),
         [`${label}/y`]: callee,
       },
     }));
-    return judge(historyOf(plain, [plant])).failures;
+    return judge(historyOf(baseDesign, [plant])).failures;
   };
   const tracker = { module: 'Swarm.Tracker' };
   assert.deepEqual(
@@ -417,13 +443,13 @@ test("a call that is stuck on a library's server is reported at the call, and ot
 
 test('a single passing boot-together run advises --repeat', () => {
   const advises = (history: DrillHistory) => judge(history).coverage.some((line) => /intermittent.+--repeat/.test(line));
-  const together = (plants: readonly Plant[]): DrillHistory => {
-    const history = edited(historyOf(plain, plants), (event) =>
+  const together = (plants: readonly PlantedBug[]): DrillHistory => {
+    const history = edited(historyOf(baseDesign, plants), (event) =>
       'scenario' in event && event.scenario === 'kill' ? { ...event, scenario: 'boot-together' } : event,
     );
     return { ...history, drill: { ...history.drill, scenarios: ['boot-together'] } };
   };
-  assert.deepEqual([together([{}]), together([{}, {}]), together([billingLost]), historyOf(plain)].map(advises), [
+  assert.deepEqual([together([{}]), together([{}, {}]), together([billingLost]), historyOf(baseDesign)].map(advises), [
     true,
     false,
     false,
@@ -434,12 +460,12 @@ test('a single passing boot-together run advises --repeat', () => {
 test('a long boot error keeps its cause', () => {
   const cause = `failed to start child: Cache (EXIT) no with clause matching: {:aborted, ${'{:nested, '.repeat(60)}:cstruct}`;
   const reason = `Shop.start(:normal, []) returned an error: ${'shutdown: failed to start child: Shop.Tree (EXIT) '.repeat(12)}${cause}`;
-  const plant: Plant = { act: (cluster) => cluster.emit({ type: 'node', node: 'f', state: 'boot-failed', reason }) };
-  assert.deepEqual(judge(historyOf(plain, [plant])).failures[0]?.details, [`node f: … ${cause}`]);
+  const plant: PlantedBug = { act: (cluster) => cluster.emit({ type: 'node', node: 'f', state: 'boot-failed', reason }) };
+  assert.deepEqual(judge(historyOf(baseDesign, [plant])).failures[0]?.details, [`node f: … ${cause}`]);
 });
 
 test('a lost name is reported at the :global call if its process is located only at line 1 of a file', () => {
-  const history = withLooks(historyOf(plain, [billingLost]), (look) => ({
+  const history = withLooks(historyOf(baseDesign, [billingLost]), (look) => ({
     ...look,
     processes: Object.fromEntries(
       Object.entries(look.processes).map(([pid, process]) => [

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { DrillEvent, Look } from '../../lab/history/drill';
 import { namesWithState } from '../../lab/oracles/drill/reset';
-import { headlines } from '../support/drill-headlines';
+import { failureCases } from '../support/drill-headlines';
 import { processOf } from '../support/drill-model';
 
 /** Each argument is one incarnation of the process: the values of its `total` field in successive looks. */
@@ -19,7 +19,7 @@ function isWatched(...lives: (readonly number[])[]): boolean {
     { at: 1, type: 'judged', since: 0, settled: true },
     ...looks.map((a, index) => ({ at: index + 2, type: 'look', since: index + 1, answered: ['a'], changed: { a } }) as const),
   ];
-  return namesWithState({ ...headlines['state-reset']!.history(), clusters: [{ repetition: 1, events }] }).includes('Billing');
+  return namesWithState({ ...failureCases['state-reset']!.history(), clusters: [{ repetition: 1, events }] }).includes('Billing');
 }
 
 test('a counter is watched for resets, even if no look saw its initial value', () => {

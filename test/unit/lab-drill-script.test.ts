@@ -4,14 +4,14 @@ import test from 'node:test';
 import { judge } from '../../lab/drill/judge';
 import { answerChanges } from '../../lab/drill/picture/script';
 import { rowsOf } from '../../lab/drill/script/timeline';
-import type { DrillEvent, Look, Outline } from '../../lab/history/drill';
+import type { DrillEvent, DrillOutline, Look } from '../../lab/history/drill';
 
 const at = 0;
 const labels = ['a', 'b', 'c'];
 const place = { path: 'a.drill.exs', line: 3 };
 const idle: Look = { peers: labels, names: [], views: [], processes: {}, broken: [], unread: [] };
 const kill: DrillEvent = { at, type: 'node', node: 'a', state: 'killed' };
-const leader: Partial<Outline> = { invariants: [{ kind: 'at-most-one', name: 'leader', target: place }] };
+const leader: Partial<DrillOutline> = { invariants: [{ kind: 'at-most-one', name: 'leader', target: place }] };
 
 const call = (text: string, node = 'a', answer = ':ok'): DrillEvent => ({
   at,
@@ -33,7 +33,7 @@ const look = (seenBy: (node: string) => Partial<Look>): DrillEvent => ({
 const ledBy = (pid: string): DrillEvent => look((node) => (node === pid ? { names: [{ registry: 'role', name: 'leader', pid }] } : {}));
 
 /** Judges a script with these events, which come half a second apart. */
-function verdictOf(steps: readonly DrillEvent[], outline: Partial<Outline> = {}, assertions = 1): string {
+function verdictOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline> = {}, assertions = 1): string {
   const untimed: readonly DrillEvent[] = [
     { at, type: 'scenario', scenario: 'steps' },
     ...labels.map((node) => ({ at, type: 'node', node, state: 'up' }) as const),

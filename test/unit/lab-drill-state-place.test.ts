@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { judge } from '../../lab/drill/judge';
 import type { Look } from '../../lab/history/drill';
-import { type Design, historyOf, placeOf } from '../support/drill-model';
+import { historyOf, type ModelConfig, placeOf } from '../support/drill-model';
 
-const design: Design = { nodes: 3, scenarios: ['kill'], registry: 'horde', delay: 1, data: 'state', dice: [5] };
+const design: ModelConfig = { nodes: 3, scenarios: ['kill'], registry: 'horde', delay: 1, data: 'state', dice: [5] };
 
 /**
  * Returns the location of the drill-state-lost finding. In the model, a kill moves Billing, Standby and Game to another node.

@@ -8,9 +8,9 @@ import { parseHistoryFile } from '../../lab/drill/history-file';
 import { judge } from '../../lab/drill/judge';
 import { Secrets } from '../../lab/drill/secrets';
 import type { Look, ObservedValue } from '../../lab/history/drill';
-import { type Design, historyOf, placeOf } from '../support/drill-model';
+import { historyOf, type ModelConfig, placeOf } from '../support/drill-model';
 
-const plain: Design = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'state', dice: [5] };
+const baseDesign: ModelConfig = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'state', dice: [5] };
 const empty: Look = { peers: [], names: [], views: [], processes: {}, broken: [], unread: [] };
 const names = new Map([...'ab'].map((label) => [label, `${label}@127.0.0.1`]));
 const shared = Array.from({ length: 5000 }, (_, index) => `"shared-${index}"`);
@@ -33,7 +33,7 @@ function detailsOf(before: readonly string[] | undefined, ...lists: readonly (re
   if (before) comparison.expected = compared(comparison, before)[0]?.digest;
   compared(comparison, ...lists);
   const [b, c] = compared(comparison, ...lists) as [ObservedValue, ObservedValue];
-  const history = historyOf(plain, [{ distort: (look, label) => ({ ...look, observed: label === 'b' ? b : c }) }]);
+  const history = historyOf(baseDesign, [{ distort: (look, label) => ({ ...look, observed: label === 'b' ? b : c }) }]);
   const expressions = before ? history.drill.expressions : { observe: { text: 'all()' } };
   return judge({ ...history, drill: { ...history.drill, expressions } }).failures[0]?.details.slice(0, -1) ?? [];
 }
@@ -92,7 +92,7 @@ test('masking keeps different texts different, and is stable', () => {
 });
 
 test('a history of an earlier release is masked when it is read, and keeps its verdict', () => {
-  const history = historyOf(plain, [
+  const history = historyOf(baseDesign, [
     {
       throughout: (look) => ({
         ...look,

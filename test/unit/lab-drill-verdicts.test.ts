@@ -4,9 +4,9 @@ import test from 'node:test';
 import { judge } from '../../lab/drill/judge';
 import type { DrillEvent, DrillHistory, Look, ObservedValue, Process, View } from '../../lab/history/drill';
 import { isDamaged } from '../../lab/oracles/drill/index';
-import { type Cluster, type Design, historyOf, listsEveryNode, type Plant, placeOf, processOf } from '../support/drill-model';
+import { type Cluster, historyOf, listsEveryNode, type ModelConfig, type PlantedBug, placeOf, processOf } from '../support/drill-model';
 
-const plain: Design = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'none', dice: [5] };
+const baseDesign: ModelConfig = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'none', dice: [5] };
 const withDrill = (history: DrillHistory, drill: Partial<DrillHistory['drill']>) => ({ ...history, drill: { ...history.drill, ...drill } });
 const summaryOf = (history: DrillHistory) => {
   const { failures, scenarios } = judge(history);
@@ -21,7 +21,7 @@ test("a drill passes only if it watched the user's own names or groups, and othe
       views: what === 'name' ? [] : [{ kind: what, name: ':all', members: what === 'pg' ? ['c/1'] : ['b', 'c'] }],
       processes: label === 'c' ? { 'c/1': process } : {},
     });
-    const history = historyOf({ ...plain, delay: 0 }, [{ throughout: only }]);
+    const history = historyOf({ ...baseDesign, delay: 0 }, [{ throughout: only }]);
     const control = { repetition: 1, events: history.control.events.filter(({ type }) => type === 'report') };
     const bare = { ...history, control, landmarks: { application: placeOf('Application'), ...landmarks } };
     return judge(withDrill(bare, { invariants: [], expressions: {} }));
@@ -45,11 +45,12 @@ test("a drill passes only if it watched the user's own names or groups, and othe
 });
 
 const exit = '(exit) exited in: GenServer.call({Store, :"a@127.0.0.1"}, {:add, 7}, 5000) (EXIT) no process';
-const writing = (scenario: 'rolling' | 'kill', act: (cluster: Cluster) => void) =>
-  historyOf({ ...plain, scenarios: [scenario], data: 'writes' }, [{ act }]);
+const historyWithWrites = (scenario: 'rolling' | 'kill', act: (cluster: Cluster) => void) =>
+  historyOf({ ...baseDesign, scenarios: [scenario], data: 'writes' }, [{ act }]);
 
 test('writes must succeed during a deploy, except during a brief handover', () => {
-  const failing = (ms: number, answer: string, nodes?: string[]) => writing('rolling', (cluster) => cluster.failWrites(ms, answer, nodes));
+  const failing = (ms: number, answer: string, nodes?: string[]) =>
+    historyWithWrites('rolling', (cluster) => cluster.failWrites(ms, answer, nodes));
   const [failure] = judge(failing(3000, exit)).failures;
   assert.equal(failure?.message, 'Calls fail during a deploy: add(i) fails on healthy nodes b and c while node a stops gracefully.');
   assert.equal(failure.details[1], `30 calls on nodes b and c: ${exit}`);
@@ -57,11 +58,11 @@ test('writes must succeed during a deploy, except during a brief handover', () =
   assert.match(summaryOf(failing(3000, '{:error, :unavailable}')), /^warning: Calls fail/);
   assert.match(summaryOf(failing(3000, '{:badrpc, :nodedown}')), /^error: Calls fail/);
   assert.equal(summaryOf(failing(3000, exit, ['a'])), '', 'the node that stops');
-  assert.equal(summaryOf(writing('kill', (cluster) => cluster.failWrites(3000, exit))), '', 'a fault that is no deploy');
+  assert.equal(summaryOf(historyWithWrites('kill', (cluster) => cluster.failWrites(3000, exit))), '', 'a fault that is no deploy');
 });
 
 test('the allowed handover time grows when looks are slow', () => {
-  const slow = writing('rolling', (cluster) => {
+  const slow = historyWithWrites('rolling', (cluster) => {
     const since = cluster.at;
     cluster.failWrites(800, exit);
     cluster.emit({ type: 'look', since, answered: cluster.up, changed: {} });
@@ -71,7 +72,7 @@ test('the allowed handover time grows when looks are slow', () => {
 });
 
 test('an error that also occurs without a fault is not an outage, unless the control node accepts no write at all', () => {
-  const history = writing('rolling', (cluster) => cluster.failWrites(3000, '{:error, {:full, 12, "b"}}'));
+  const history = historyWithWrites('rolling', (cluster) => cluster.failWrites(3000, '{:error, {:full, 12, "b"}}'));
   const withControl = (keep: (event: DrillEvent) => boolean): DrillHistory => {
     const at = history.control.events.at(-1)?.at ?? 0;
     const answer = '{:error, {:full, 3, "x"}}';
@@ -86,7 +87,7 @@ test('an error that also occurs without a fault is not an outage, unless the con
 
 test('after recovery, writes must succeed within the time to settle', () => {
   const failing = (ms: number, answer: string, restarts = false) =>
-    writing('kill', (cluster) => {
+    historyWithWrites('kill', (cluster) => {
       if (restarts) cluster.boot('a');
       cluster.settle();
       cluster.failWrites(ms, answer, ['c']);
@@ -101,8 +102,8 @@ test('after recovery, writes must succeed within the time to settle', () => {
 });
 
 test('an observed value may name a dead node if it marks it as down, or is a log, setup data or configuration', () => {
-  const design: Design = { ...plain, data: 'state' };
-  const naming = (nodes: (cluster: Cluster) => ObservedValue['nodes']): Plant => ({
+  const design: ModelConfig = { ...baseDesign, data: 'state' };
+  const naming = (nodes: (cluster: Cluster) => ObservedValue['nodes']): PlantedBug => ({
     throughout: (look, _, cluster) => (look.observed ? { ...look, observed: { ...look.observed, nodes: nodes(cluster) ?? {} } } : look),
   });
   const entry = (text: string) => ({ text, digest: text });
@@ -125,7 +126,7 @@ test('an observed value may name a dead node if it marks it as down, or is a log
 
 test('an `eventually` invariant may be false temporarily, but fails if it stays false', () => {
   const unmet = (isUnmet: (label: string, cluster: Cluster) => boolean, answer = 'false') => {
-    const history = historyOf(plain, [
+    const history = historyOf(baseDesign, [
       { throughout: (look, label, cluster) => ({ ...look, unmet: isUnmet(label, cluster) ? [{ name: 'drained', answer }] : [] }) },
     ]);
     const invariants = [{ kind: 'eventually', name: 'drained', target: placeOf('Queue') }] as const;
@@ -153,7 +154,7 @@ test('names that come and go between two looks are not judged', () => {
       names: [...look.names, { registry: 'global', name: nameOf(at + label.charCodeAt(0)), pid: `${label}/${at}` }],
       processes: { ...look.processes, [`${label}/${at}`]: processOf('Upload') },
     });
-    const history = historyOf({ ...plain, scenarios: ['kill', 'rolling'] }, [{ throughout }]);
+    const history = historyOf({ ...baseDesign, scenarios: ['kill', 'rolling'] }, [{ throughout }]);
     const { status, watched } = judge(history);
     assert.equal(status, 'passed', summaryOf(history));
     assert.doesNotMatch(watched.own?.names.join() ?? '', /upload|:lock/);
@@ -166,7 +167,7 @@ test("a name that another node lists before its owner's node does is not judged"
     ...(label === 'c' && { names: [...look.names, { registry: 'global', name: `{:upload, ${at}}`, pid: `b/${at}` }] }),
     ...(label === 'b' && { processes: { ...look.processes, [`b/${at}`]: processOf('Upload') } }),
   });
-  const history = historyOf({ ...plain, scenarios: ['kill'] }, [{ throughout }]);
+  const history = historyOf({ ...baseDesign, scenarios: ['kill'] }, [{ throughout }]);
   assert.equal(judge(history).status, 'passed', summaryOf(history));
 });
 
@@ -178,7 +179,7 @@ test("an application's exit leads back to the first crash, however many follow",
     cluster.report('c', { kind: 'supervisor-gave-up', supervisor: 'Root', module: 'Gateway11', place: placeOf('Gateway') });
     cluster.leave('c', 'exited');
   };
-  const [failure] = judge(historyOf(plain, [{ act }])).failures;
+  const [failure] = judge(historyOf(baseDesign, [{ act }])).failures;
   assert.equal(failure?.steps.find(({ node }) => node === 'c')?.text, 'Roster crashes: (RuntimeError) no entry');
   assert.equal(failure.details[0], 'Roster crashed first on node c: (RuntimeError) no entry');
 });
@@ -196,7 +197,7 @@ test('an exit points at the first crash, not at the failed restart, and prints i
         cluster.leave(node, 'exited');
       }
     };
-    return judge(historyOf({ ...plain, nodes: 4 }, [{ act }])).failures[0];
+    return judge(historyOf({ ...baseDesign, nodes: 4 }, [{ act }])).failures[0];
   };
   assert.deepEqual(failureAfter('Rates')?.place, placeOf('Rates'));
   const failure = failureAfter('Invoices');
@@ -210,7 +211,9 @@ test('an exit points at the first crash, not at the failed restart, and prints i
 });
 
 test("a drill's expressions count towards a pass only if they reach the user's code", () => {
-  const history = historyOf({ ...plain, data: 'state' }, [{ throughout: (look) => ({ ...look, names: [], views: [], processes: {} }) }]);
+  const history = historyOf({ ...baseDesign, data: 'state' }, [
+    { throughout: (look) => ({ ...look, names: [], views: [], processes: {} }) },
+  ]);
   const control = { repetition: 1, events: history.control.events.filter(({ type }) => type === 'report') };
   const resultOf = (drill: Partial<DrillHistory['drill']>) =>
     judge(withDrill({ ...history, control }, { invariants: [], expressions: {}, ...drill }));
@@ -236,7 +239,7 @@ test('a write that only a stopped node had is lost only if its restart does not 
       if (fate === 'on disk') cluster.stored.push(...taken);
       cluster.boot('a');
     };
-    return writing('rolling', act);
+    return historyWithWrites('rolling', act);
   };
   const outcomes = (['on disk', 'in memory', 'no restart'] as const).map((fate) => {
     const history = historyWith(fate);
@@ -251,7 +254,7 @@ test('a write that only a stopped node had is lost only if its restart does not 
 
 test('an invariant that returns an invalid value is a coverage gap, but a slow one is not', () => {
   const gapsWith = (why: string) => {
-    const history = historyOf(plain);
+    const history = historyOf(baseDesign);
     const unread = JSON.stringify([`the invariant "${history.drill.invariants[0]?.name}": ${why}`]);
     return judge({ ...history, clusters: JSON.parse(JSON.stringify(history.clusters).replace('"unread":[]', `"unread":${unread}`)) }).gaps;
   };

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { resultFor } from '../../client/src/lab/later-run';
 import { tools } from '../../client/src/lab/tools';
 import { createExtractor } from '../../core/elixir/extract';
-import { shapes } from '../../core/lint/race-shapes';
+import { raceShapesByRule } from '../../core/lint/race-shapes';
 import { rules } from '../../core/rules';
 import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/text/ignore-filter';
 import { drillMixEnv } from '../../lab/drill/drill';
@@ -26,7 +26,7 @@ function draft(id: string, body: string) {
   return draftRaceFile(extract('lib/shop.ex', text), { rule: ruleOf(id), range: { start, end: start + 5 } });
 }
 
-const code = (id: string, body: string) =>
+const raceDraftLines = (id: string, body: string) =>
   draft(id, body)
     ?.text.split('\n')
     .map((line) => line.trim())
@@ -36,7 +36,7 @@ const code = (id: string, body: string) =>
 test('a race draft passes literals, omits default arguments, loads structs inside the call, and uses placeholders for the rest', () => {
   const body = 'alias MyApp.Item\ndef buy(%Item{} = item, {:card, 1}, _count, %{"id" => id}, opts \\\\ []), do: write(item)';
   assert.equal(draft('repo-read-modify-write', body)?.name, 'my_app_shop_buy.race.exs');
-  assert.deepEqual(code('repo-read-modify-write', body), [
+  assert.deepEqual(raceDraftLines('repo-read-modify-write', body), [
     'setup do',
     'raise("TODO: insert the rows that the call loads")',
     'count = raise("TODO: a value for count")',
@@ -51,12 +51,16 @@ test('a race draft passes literals, omits default arguments, loads structs insid
 
 test('a race draft calls a private function through its public caller, and observes node-local state on one node', () => {
   const body = '@table :hits\ndef hit!, do: loop()\ndefp loop, do: bump()\ndefp bump, do: (loop(); :ets.insert(@table, write(1)))';
-  assert.deepEqual(code('ets-read-modify-write', body), ['a MyApp.Shop.hit!()', 'observe Enum.sort(:ets.tab2list(:hits))', 'nodes 1']);
-  assert.equal(code('kv-get-then-put', 'def hit(ref), do: :atomics.put(ref, 1, write(1))')?.at(-1), 'nodes 1');
+  assert.deepEqual(raceDraftLines('ets-read-modify-write', body), [
+    'a MyApp.Shop.hit!()',
+    'observe Enum.sort(:ets.tab2list(:hits))',
+    'nodes 1',
+  ]);
+  assert.equal(raceDraftLines('kv-get-then-put', 'def hit(ref), do: :atomics.put(ref, 1, write(1))')?.at(-1), 'nodes 1');
 });
 
 test('a race draft uses placeholders for a GenServer callback and for the reading call', () => {
-  assert.deepEqual(code('told-before-commit', 'use GenServer\ndef handle_call(:go, _from, state), do: write(state)'), [
+  assert.deepEqual(raceDraftLines('told-before-commit', 'use GenServer\ndef handle_call(:go, _from, state), do: write(state)'), [
     'a raise("TODO: the call that makes MyApp.Shop.handle_call/3 run")',
     'b raise("TODO: the call that reads this state")',
     'observe raise("TODO: read the state that the calls change")',
@@ -69,7 +73,7 @@ test('there is no draft for other rules, or outside a function', () => {
 });
 
 test('the examples of each rule give a race file that parses and has one race', () => {
-  for (const rule of Object.keys(shapes).map(ruleOf)) {
+  for (const rule of Object.keys(raceShapesByRule).map(ruleOf)) {
     const drafts = casesOf(rule).flatMap(({ bad = '' }) => {
       const text = bad.includes('defmodule') ? bad : `defmodule A do\n${bad}\nend`;
       return marksIn(text).flatMap(({ range }) => draftRaceFile(extract('lib/a.ex', text), { rule, range }) ?? []);

@@ -6,11 +6,11 @@ import { defaultChains } from '../../lab/drill/scenarios/index';
 import type { ScenarioName } from '../../lab/history/drill';
 import { timeLeft as raceTimeLeft } from '../../lab/race/estimate';
 
-const three = { nodes: 3, repeat: 1 };
+const threeNodeDrill = { nodes: 3, repeat: 1 };
 const atStart = (...drills: Timetable[]) => timeLeft(drills, 0, 0);
 
 /** Simulates running the chains. Returns estimated divided by actual time left at each scenario end in the first 80% of the run. */
-function play(drill: Timetable, durationOf: (name: ScenarioName, usualMs: number) => number): readonly number[] {
+function simulateEstimates(drill: Timetable, durationOf: (name: ScenarioName, usualMs: number) => number): readonly number[] {
   const free = Array.from({ length: drill.clusters }, () => 0);
   const events = drill.chains.flatMap((chain) => {
     const cluster = free.indexOf(Math.min(...free));
@@ -32,13 +32,13 @@ function play(drill: Timetable, durationOf: (name: ScenarioName, usualMs: number
 test("a drill's time estimate adapts to its actual pace, on one cluster or several", () => {
   for (const clusters of [1, 2, 3])
     for (const slowness of [0.7, 1, 5]) {
-      const shares = play(timetableOf(three, defaultChains, clusters), (_, usualMs) => usualMs * slowness);
+      const shares = simulateEstimates(timetableOf(threeNodeDrill, defaultChains, clusters), (_, usualMs) => usualMs * slowness);
       assert.ok(shares.length > 3 && shares.every((share) => share > 0.6 && share < 1.3), `${clusters} ${slowness}: ${shares}`);
     }
 });
 
 test('a repetition is expected to take as long as the one before', () => {
-  const shares = play(timetableOf({ nodes: 3, repeat: 4 }, [['kill', 'cut']], 1), (name) => (name === 'cut' ? 90_000 : 3000));
+  const shares = simulateEstimates(timetableOf({ nodes: 3, repeat: 4 }, [['kill', 'cut']], 1), (name) => (name === 'cut' ? 90_000 : 3000));
   assert.deepEqual(new Set(shares.slice(1)), new Set([1]));
 });
 
@@ -50,7 +50,7 @@ test('the time estimate does not split a chain across clusters, adds up drills, 
 });
 
 test('the time estimate counts down within a scenario, and rises once the scenario is overdue', () => {
-  const drill = timetableOf(three, [['cut', 'kill']], 1);
+  const drill = timetableOf(threeNodeDrill, [['cut', 'kill']], 1);
   const whole = atStart(drill);
   noteTime(drill, 'cut', 'began', 0);
   assert.equal(timeLeft([drill], 0, 3000), whole - 3000);
@@ -59,7 +59,7 @@ test('the time estimate counts down within a scenario, and rises once the scenar
 });
 
 test('skipped scenarios and abandoned drills do not affect the estimated pace', () => {
-  const [first, second] = [timetableOf(three, [['replace', 'cut', 'kill']], 1), timetableOf(three, [['cut']], 1)];
+  const [first, second] = [timetableOf(threeNodeDrill, [['replace', 'cut', 'kill']], 1), timetableOf(threeNodeDrill, [['cut']], 1)];
   for (const what of ['began', 'ended'] as const) noteTime(first, 'replace', what, 0);
   noteTime(first, 'cut', 'began', 0);
   assert.equal(timeLeft([first, second], 1, 500_000), atStart(second));

@@ -174,7 +174,7 @@ test('the plan counts what it skips, and lists the writing functions that change
   );
   assert.deepEqual(plan.unexercised, [{ name: 'Shop.sell/1', path: 'lib/shop.ex', line: 5 }]);
   assert.deepEqual(plan.notes, ['Recorded 5 writing calls in 6 tests, of which 1 failed.']);
-  const { writes, writers } = covered(plan, 'passed', 'passed');
+  const { writes, writers } = coverageWith(plan, 'passed', 'passed');
   assert.deepEqual(writers, { raced: 2, total: 4 });
   assert.deepEqual(
     writes?.leftOut.map(({ reason, name, place }) => [reason, name, place?.line]),
@@ -195,12 +195,12 @@ test('a function that wrote, in a scenario or in a server, is not listed as neve
   }));
   const writes = [{ reason: 'process', name: 'Shop.handle_call/1', statements: 1, tables: [] }] as const;
   const plan = planOf(await select(buy(), call('retire', ['readItem'], { refusal: ':sold' })), { ...context, functions, writes });
-  const namesAfter = (status: Status) => unexercisedOf(plan, covered(plan, status, 'passed')).unexercised?.map(({ name }) => name);
+  const namesAfter = (status: Status) => unexercisedOf(plan, coverageWith(plan, status, 'passed')).unexercised?.map(({ name }) => name);
   assert.deepEqual([namesAfter('failed'), namesAfter('skipped')], [[], ['Shop.retire/1']]);
 });
 
 /** Returns the plan's coverage, given one status per scenario. An undefined status means that the scenario is in another shard. */
-function covered(plan: Plan, ...statuses: readonly (Status | undefined)[]) {
+function coverageWith(plan: Plan, ...statuses: readonly (Status | undefined)[]) {
   const results = plan.scenarios.flatMap((scenario, index) =>
     statuses[index] ? [{ scenario, status: statuses[index], reason: 'it does not replay.' } as ScenarioResult] : [],
   );
@@ -222,11 +222,11 @@ test('raced, left-out and fixture writes add up to the total for every combinati
   assert.equal(plan.scenarios.length, 4);
   for (let number = 0; number < choices.length ** 4; number++) {
     const statuses = [...number.toString(choices.length).padStart(4, '0')].map((digit) => choices[Number(digit)]);
-    const { total, raced, leftOut = [], fixtures = [] } = covered(plan, ...statuses).writes ?? {};
+    const { total, raced, leftOut = [], fixtures = [] } = coverageWith(plan, ...statuses).writes ?? {};
     assert.deepEqual([total, [...leftOut, ...fixtures].reduce((sum, { statements }) => sum + statements, raced ?? 0)], [36, 36]);
   }
   const reasons = (status?: Status) =>
-    covered(plan, status, status, status, status).writes?.leftOut.map(({ reason, statements }) => `${reason} ${statements}`);
+    coverageWith(plan, status, status, status, status).writes?.leftOut.map(({ reason, statements }) => `${reason} ${statements}`);
   assert.deepEqual(reasons('passed'), ['web 20', 'refused 1']);
   assert.deepEqual(reasons('skipped'), ['web 20', 'skipped 2', 'skipped 2', 'refused 1', 'skipped 1']);
   assert.deepEqual(reasons(), ['web 20', 'other-shard 2', 'other-shard 2', 'other-shard 1', 'refused 1']);
@@ -237,16 +237,16 @@ test('a run is marked unchecked if nothing was raced, or if most writes go throu
   const planned = async (writes: Context['writes'], ...calls: CallEvent[]) =>
     planOf(await select(...calls), { ...context, writes, tables: ['items'] });
   const plain = await planned([through('oban', 'oban_jobs')], buy());
-  assert.equal(covered(plain, 'passed').unchecked, undefined);
-  assert.equal(covered(plain).unchecked, undefined, 'an empty shard');
-  assert.match(covered(plain, 'skipped').unchecked ?? '', /no scenario could be judged: it does not replay/);
-  assert.match(covered(await planned([through('oban', 'oban_jobs')])).unchecked ?? '', /nothing to race/);
+  assert.equal(coverageWith(plain, 'passed').unchecked, undefined);
+  assert.equal(coverageWith(plain).unchecked, undefined, 'an empty shard');
+  assert.match(coverageWith(plain, 'skipped').unchecked ?? '', /no scenario could be judged: it does not replay/);
+  assert.match(coverageWith(await planned([through('oban', 'oban_jobs')])).unchecked ?? '', /nothing to race/);
 
   const ash = [through('ash', 'tenant.items')];
-  assert.match(covered(await planned(ash, buy()), 'passed').unchecked ?? '', /mostly through ash/);
-  assert.equal(covered(await planned(ash, buy()), 'failed').unchecked, undefined);
-  assert.equal(covered(await planned(ash, buy({ writes: 3 })), 'passed').unchecked, undefined);
-  assert.match(covered(await planned(ash, buy({ writes: 3, caller: 'ash' })), 'passed').unchecked ?? '', /mostly through ash/);
+  assert.match(coverageWith(await planned(ash, buy()), 'passed').unchecked ?? '', /mostly through ash/);
+  assert.equal(coverageWith(await planned(ash, buy()), 'failed').unchecked, undefined);
+  assert.equal(coverageWith(await planned(ash, buy({ writes: 3 })), 'passed').unchecked, undefined);
+  assert.match(coverageWith(await planned(ash, buy({ writes: 3, caller: 'ash' })), 'passed').unchecked ?? '', /mostly through ash/);
 });
 
 const snapshot = (tables: object, sequences = {}) => ({ Repo: JSON.stringify({ tables, sequences }) });

@@ -6,7 +6,7 @@ import type { Answer, History, Rows, Run, Side, Step, Term } from '../../lab/his
 import { nodesAgree } from '../../lab/oracles/race/nodes-agree';
 import { outcomesOf } from '../../lab/oracles/race/outcome';
 import { serializable } from '../../lab/oracles/race/serializable';
-import type { Failed } from '../../lab/oracles/race/verdict';
+import type { FailedVerdict } from '../../lab/oracles/race/verdict';
 import { isAccepted } from '../../lab/race/accepted';
 import { describeFailure } from '../../lab/race/failure';
 import { raceFileOf } from '../../lab/race/race-file';
@@ -82,9 +82,12 @@ test('two recorded calls that both get the last item are reported, but a double 
   assert.equal(isAccepted(scenario, failure('UPDATE items', stock(0))), true);
   assert.equal(isAccepted(scenario, failure('DELETE items', stock(0))), true);
   assert.equal(isAccepted({ ...scenario, accept: ['answers'] }, failure('UPDATE items')), true);
-  const acceptLines = (...accepted: Failed[]) =>
+  const acceptLines = (...accepted: FailedVerdict[]) =>
     describeFailure('schedule', failure('UPDATE items'), scenario, { a: 'buy', b: 'buy' }, accepted).raceFile?.text.match(/accept .*/g);
-  const stale = serializable(counter, run(undefined, ok, { raised: 'Ecto.StaleEntryError', message: '', stack: [] }, stock(1))) as Failed;
+  const stale = serializable(
+    counter,
+    run(undefined, ok, { raised: 'Ecto.StaleEntryError', message: '', stack: [] }, stock(1)),
+  ) as FailedVerdict;
   assert.equal(acceptLines(), null);
   assert.deepEqual(acceptLines(failure('DELETE items', stock(0)), stale), [
     'accept :raises, "a call can raise Ecto.StaleEntryError, but the state is sound"',

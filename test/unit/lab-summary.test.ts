@@ -2,18 +2,18 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { raceAnswer } from '../../cli/src/assistant/race-answer';
-import { shownProgress } from '../../cli/src/lab/progress';
+import { createTextProgress } from '../../cli/src/lab/progress';
 import { checkedLines, jsonChecked } from '../../cli/src/race/checked';
 import { stepLines } from '../../cli/src/race/failure';
-import { raceNarration } from '../../cli/src/race/progress';
-import { coverage } from '../../cli/src/race/text';
+import { raceProgressFormatter } from '../../cli/src/race/progress';
+import { coverageLines } from '../../cli/src/race/text';
 import { openStatusLine } from '../../cli/src/terminal/status-line';
 import { coloursFor } from '../../cli/src/terminal/text';
 import type { Coverage } from '../../lab/race/result';
 
 const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;
 const summaryOf = (...scenarios: string[][]) =>
-  coverage(
+  coverageLines(
     {
       root: '/',
       notes: [],
@@ -40,7 +40,7 @@ test('an accepted failure is listed with its scenario, unless the scenario faile
     notes: [],
     scenario: { name: `it ${status}`, crashes: 'only' },
   }));
-  const lines = coverage({ notes: [], checked: { functions: [], writers: { raced: 0, total: 0 } }, results } as never, String);
+  const lines = coverageLines({ notes: [], checked: { functions: [], writers: { raced: 0, total: 0 } }, results } as never, String);
   assert.equal(lines[1], 'Not reported without --accept none: a call can raise (it passed).');
 });
 
@@ -93,7 +93,7 @@ test('in a log, a long stage repeats its status and elapsed time until the run e
     t.mock.timers.tick(ms);
   };
   const lines: string[] = [];
-  const progress = shownProgress({ note: (text: string) => lines.push(text) } as never, raceNarration(), false);
+  const progress = createTextProgress({ note: (text: string) => lines.push(text) } as never, raceProgressFormatter(), false);
   progress.message('Recording');
   progress.message('A notice.');
   pass(15_000);
@@ -112,7 +112,7 @@ test('progress with a time estimate is one updating line on a terminal, periodic
     const lines: string[] = [];
     const write = (text: string) => lines.push(text);
     const statusLine = openStatusLine({ isTTY, write } as never, {});
-    const progress = shownProgress({ statusLine, note: write } as never, raceNarration(), isQuiet);
+    const progress = createTextProgress({ statusLine, note: write } as never, raceProgressFormatter(), isQuiet);
     for (const [finished, remainingMs] of [300_000, 20_000].entries()) {
       now += 10_000;
       progress.event({ type: 'progress', finished, total: 9, schedules: 4, remainingMs });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { noSources } from '../../core/analysis/sources/project-sources';
+import { emptySources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { functionsWhere, libraryFunctionOf, packageOf } from '../../core/libraries/functions';
 import { hasQuorum, majority, quorumTable, recommendedVoters, toleratedFailures } from '../../core/libraries/quorum';
@@ -51,7 +51,7 @@ test('every function of a known library that the advice mentions exists', () => 
 const extract = await createExtractor();
 
 /** Returns the review, hover text and finding ids for a project that locks one package and contains `body`. */
-function using(name: string, version: string, body: string) {
+function analyseWithPackage(name: string, version: string, body: string) {
   const mix = `defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app, deps: [{:${name}, ">= 0.0.0"}]]\nend\n`;
   const file = extract('lib/a.ex', `defmodule A do\n  def f(x) do\n    ${body}\n  end\nend\n`);
   const texts = new Map([['mix.lock', `%{\n  "${name}": {:hex, :${name}, "${version}", "0", [:mix], [], "hexpm", "0"},\n}\n`]]);
@@ -74,7 +74,7 @@ test("a library function's description can depend on its arity", () => {
 
 test("the locked version selects a function's description, in the review and in the rules", () => {
   const [old, current] = ['2.1.4', '3.3.0'].map((version) =>
-    using('syn', version, ':syn.register(:first, :second, System.monotonic_time())'),
+    analyseWithPackage('syn', version, ':syn.register(:first, :second, System.monotonic_time())'),
   );
   assert.equal(old?.review.parts[0]?.items[0]?.name, '`:first`');
   assert.equal(current?.review.parts[0]?.items[0]?.name, '`:second`');
@@ -92,7 +92,7 @@ for (const [option, name, body] of [
   test(`the design, the hover and the review use the same library description: ${name}`, () => {
     const { file, version = '', requirement } = packageOf(name) ?? assert.fail();
     const { partition } = file.parts?.[0] ?? assert.fail();
-    const { review, hover } = using(name, version, body);
+    const { review, hover } = analyseWithPackage(name, version, body);
     // The generated Raft code has its own timeouts and errors.
     const own = option === 'ra' || option === 'khepri' ? { minority: options[option].partition.minority } : {};
     assert.deepEqual(options[option].partition, { ...partition, ...own });
@@ -117,7 +117,7 @@ test('generated code requires no package version newer than the described one', 
 
 test('the review rates an undescribed cluster package as unknown, not as low risk', () => {
   const said = (name: string) =>
-    using(name, '1.0.0', 'x')
+    analyseWithPackage(name, '1.0.0', 'x')
       .review.answers.map(({ summary }) => summary)
       .join('\n');
   assert.match(said('libcluster'), /Not rated: no cause was recognised/);
@@ -131,7 +131,7 @@ test('the review does not parse files that lack library keywords', () => {
     ['lib/a.ex', 'defmodule A do\n  def f(n), do: :rpc.call(n, B, :g, [])\nend\n'],
     ['lib/b.ex', 'defmodule B do\n  def g, do: Enum.sum([1])\nend\n'],
   ]);
-  const sources = noSources((path, ...rest) => {
+  const sources = emptySources((path, ...rest) => {
     read.push(path);
     return extract(path, ...rest);
   }).with(texts);

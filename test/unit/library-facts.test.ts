@@ -54,7 +54,7 @@ const code = (body: string) => ({ 'lib/shop.ex': `defmodule Shop do\n  def run(x
 const config = (text: string) => ({ 'config/config.exs': `import Config\n\n${text}\n` });
 const topology = (strategy: string, options: string) =>
   config(`config :libcluster, topologies: [shop: [strategy: ${strategy}, config: [${options}]]]`);
-const started = { 'lib/app.ex': 'defmodule App do\n  def topologies, do: Application.get_env(:libcluster, :topologies)\nend\n' };
+const readsTopologies = { 'lib/app.ex': 'defmodule App do\n  def topologies, do: Application.get_env(:libcluster, :topologies)\nend\n' };
 const replicas = { 'compose.yaml': 'services:\n  web:\n    build: .\n    scale: 3\n' };
 
 test('a requirement allows newer versions as in Mix', () => {
@@ -98,8 +98,8 @@ for (const [id, name, [known, newer, major, requirement], added, typo] of [
     'libcluster-unknown-strategy',
     'libcluster',
     ['3.5.0', '3.6.0', '4.0.0', '~> 3.3'],
-    { ...started, ...topology('Cluster.Strategy.Nomad', '') },
-    { ...started, ...topology('Cluster.Strategy.Gosip', '') },
+    { ...readsTopologies, ...topology('Cluster.Strategy.Nomad', '') },
+    { ...readsTopologies, ...topology('Cluster.Strategy.Gosip', '') },
   ],
   [
     'libcluster-missing-or-unknown-key',
@@ -193,7 +193,7 @@ end
   'lib/user.ex': 'defmodule Shop.User do\n  use Ecto.Schema\n  schema "users", do: field(:name)\nend\n',
   'lib/cache.ex': rest,
 });
-const stale = (files: Texts) => severities('cache-cleared-on-one-node', { libcluster: '3.5.0' }, files);
+const staleCacheSeverities = (files: Texts) => severities('cache-cleared-on-one-node', { libcluster: '3.5.0' }, files);
 
 test('Cachex: cache-cleared-on-one-node ignores a distributed router, and `purge`, which removes only expired entries', () => {
   const cachex = (child: string, change = 'Cachex.del(:users, user.id)') =>
@@ -205,7 +205,7 @@ test('Cachex: cache-cleared-on-one-node ignores a distributed router, and `purge
   const ring = 'router: router(module: Cachex.Router.Ring, options: [monitor: true])';
   const local = '{Cachex, name: :users, router: router(module: Cachex.Router.Local)}';
   for (const child of ['{Cachex, name: :users}', local, `{Cachex, name: :users}, {Cachex, name: :other, ${ring}}`])
-    assert.equal(stale(cachex(child)), 'warning', child);
+    assert.equal(staleCacheSeverities(cachex(child)), 'warning', child);
   for (const child of [
     `{Cachex, name: :users, ${ring}}`,
     `{Cachex, [:users, [${ring}]]}`,
@@ -213,7 +213,7 @@ test('Cachex: cache-cleared-on-one-node ignores a distributed router, and `purge
     `%{id: :users, start: {Cachex, :start_link, [:users, [${ring}]]}}`,
     '{Cachex, name: :users, nodes: [:a@a, :b@b]}',
   ] as const) {
-    assert.equal(stale(cachex(child)), '', child);
+    assert.equal(staleCacheSeverities(cachex(child)), '', child);
     assert.deepEqual(
       review({ libcluster: '3.5.0' }, cachex(child)).parts.map(({ kind }) => kind),
       ['distributed-cache'],
@@ -221,7 +221,7 @@ test('Cachex: cache-cleared-on-one-node ignores a distributed router, and `purge
     );
   }
   assert.equal(review({ libcluster: '3.5.0' }, cachex(local)).parts[0]?.kind, 'local-cache');
-  assert.equal(stale(cachex('{Cachex, name: :users}', 'Cachex.purge(:users)')), '');
+  assert.equal(staleCacheSeverities(cachex('{Cachex, name: :users}', 'Cachex.purge(:users)')), '');
 });
 
 const nebulex = (adapter: string) =>
@@ -230,7 +230,7 @@ const nebulex = (adapter: string) =>
 test('Nebulex 3 fills a cache with `get_or_store` and `fetch_or_store`', () => {
   for (const fill of ['get_or_store', 'get_or_store!', 'fetch_or_store', 'fetch_or_store!']) {
     const found = (adapter: string, options = '') =>
-      stale(
+      staleCacheSeverities(
         users(`Shop.Cache.${fill}(id, fn -> Shop.Repo.get(Shop.User, id) end${options})`, 'Shop.Cache.delete(user.id)', nebulex(adapter)),
       );
     assert.deepEqual([found('Local'), found('Local', ', ttl: 5_000'), found('Partitioned')], ['warning', '', ''], fill);
@@ -272,7 +272,7 @@ test('the review lists rate limits that count on each node', () => {
   assert.deepEqual([kinds(six('ETS')), kinds(six('Redis'))], [['local-rate-limit'], []]);
 });
 
-const pooled = (options: string, dependencies: Texts = { libcluster: '3.5.0' }, files: Texts = {}) =>
+const poolerFindings = (options: string, dependencies: Texts = { libcluster: '3.5.0' }, files: Texts = {}) =>
   findings(
     'oban-notifier-behind-pooler',
     { oban: '2.23.0', ...dependencies },
@@ -290,15 +290,15 @@ test("oban-notifier-behind-pooler accounts for the engine's default notifier, an
     ', notifier: {Oban.Notifiers.Postgres, []}',
     ', engine: Oban.Engines.Dolphin, notifier: Oban.Notifiers.Postgres',
   ] as const)
-    assert.equal(pooled(options).length, 1, options);
+    assert.equal(poolerFindings(options).length, 1, options);
   for (const options of [', engine: Oban.Engines.Dolphin', ', engine: Oban.Engines.Lite', ', notifier: {Oban.Notifiers.PG, []}'])
-    assert.equal(pooled(options).length, 0, options);
+    assert.equal(poolerFindings(options).length, 0, options);
 });
 
 test('the PG notifier is advised only for connected nodes', () => {
-  assert.match(pooled('')[0]?.message ?? '', /Oban\.Notifiers\.PG/);
+  assert.match(poolerFindings('')[0]?.message ?? '', /Oban\.Notifiers\.PG/);
   for (const files of [{}, { 'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=name\n' }])
-    assert.match(pooled('', {}, files)[0]?.message ?? '', /Give Oban a repo that bypasses the pooler\.$/);
+    assert.match(poolerFindings('', {}, files)[0]?.message ?? '', /Give Oban a repo that bypasses the pooler\.$/);
 });
 
 const worker = (options: string) => ({

@@ -6,7 +6,7 @@ import { createTimings } from '../../cli/src/lint/timings';
 import { quorumComparisonsIn } from '../../core/analysis/nodes/quorum';
 import { createExtractor } from '../../core/elixir/extract';
 import { callsTo } from '../../core/elixir/facts';
-import { step, withBudget } from '../../core/elixir/step-budget';
+import { countSteps, withBudget } from '../../core/elixir/step-budget';
 import { lint } from '../../core/lint/linter';
 import { reviewProject } from '../../core/review/review';
 import { rules } from '../../core/rules';
@@ -106,7 +106,7 @@ test('a rule that exceeds its step budget stops and keeps its findings, and othe
   const endless = rule('endless-rule', {
     *check(file) {
       yield { range: { start: 0, end: 1 }, message: 'Found at once.' };
-      for (;;) step(callsTo(file, ['Node.list']).length);
+      for (;;) countSteps(callsTo(file, ['Node.list']).length);
     },
   });
   const file = extract('lib/a.ex', 'Node.list()');

@@ -4,14 +4,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import esbuild from 'esbuild';
-import { commonjs, everywhere } from '../../scripts/bundling/options';
+import { commonjsOptions, universalOptions } from '../../scripts/bundling/options';
 import { copyWithLf } from '../../scripts/bundling/text-files';
 import { directory, read } from '../cli/netsplit';
 
 test('a bundle embeds the same text from CRLF as from LF', async (t) => {
   const names = ['a.ex', 'a.exs', 'a.css', 'a.tsv'];
   const entry = names.map((name, index) => `export { default as text${index} } from './${name}';`).join('\n');
-  for (const options of [commonjs, everywhere]) {
+  for (const options of [commonjsOptions, universalOptions]) {
     const bundled = async (text: string): Promise<string> => {
       const absWorkingDir = directory(t, { 'entry.js': entry, ...Object.fromEntries(names.map((name) => [name, text])) });
       return (await esbuild.build({ ...options, absWorkingDir, entryPoints: ['entry.js'], write: false })).outputFiles[0]!.text;

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { callersOf, does, searchFor, stepAt } from '../../core/analysis/calls/call-graph';
-import { isRunBy } from '../../core/analysis/solver/ways';
+import { callersOf, defineCallSearch, leadsToEffect, stepAt } from '../../core/analysis/calls/call-graph';
+import { mayRunInside } from '../../core/analysis/solver/call-paths';
 import type { Code } from '../../core/analysis/summaries/project-code';
 import { createExtractor } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
@@ -35,7 +35,7 @@ const files = Object.fromEntries(Object.entries(texts).map(([path, text]) => [pa
 const codeWith = (facts: readonly FileFacts[]): Code => parsedProject({ facts }).code;
 
 const writes = new Set(['inserts rows'] as const);
-const inserts = searchFor(/Repo/, (_, step) => step.calls === 'Repo.insert!');
+const inserts = defineCallSearch(/Repo/, (_, step) => step.calls === 'Repo.insert!');
 
 /** Runs all queries on each function, in listed or reverse order, and returns the sorted results. */
 function answers(code: Code, backwards: boolean): readonly string[] {
@@ -44,13 +44,13 @@ function answers(code: Code, backwards: boolean): readonly string[] {
     const [fn] = code.functionsNamed(name);
     const found = fn && inserts(code, { function: fn, at: 0 });
     const callers = fn ? callersOf(code, { function: fn, at: 0 }).map((caller) => `${caller.function.module}.${caller.function.name}`) : [];
-    return `${name} ${does(code, { calls: name }, writes)} ${found ? stepAt(found).calls : ''} ${fn && isRunBy(code, { function: fn, at: 0 }, 'transaction')} ${callers}`;
+    return `${name} ${leadsToEffect(code, { calls: name }, writes)} ${found ? stepAt(found).calls : ''} ${fn && mayRunInside(code, { function: fn, at: 0 }, 'transaction')} ${callers}`;
   });
   return told.sort();
 }
 
 test('call analysis across files, aliases and GenServer messages is independent of file and query order', () => {
-  // `does` follows calls three functions deep, and the insert is four away from `A.run`.
+  // `leadsToEffect` follows calls three functions deep, and the insert is four away from `A.run`.
   const expected = [
     'A.run false Repo.insert! false A.stop',
     'A.stop false  false B.again,C.handle_call',
@@ -66,9 +66,9 @@ test('call analysis across files, aliases and GenServer messages is independent 
 
 test('an edit changes the call analysis of the new project state, but not of the old', () => {
   const before = codeWith(Object.values(files));
-  assert.equal(does(before, { calls: 'B.step' }, writes), true);
+  assert.equal(leadsToEffect(before, { calls: 'B.step' }, writes), true);
   const edited = extract('lib/b.ex', (texts['lib/b.ex'] as string).replace('C.save(x)', 'x'));
   const after = codeWith([...Object.values(files).filter(({ path }) => path !== edited.path), edited]);
-  assert.equal(does(after, { calls: 'B.step' }, writes), false);
-  assert.equal(does(before, { calls: 'B.step' }, writes), true);
+  assert.equal(leadsToEffect(after, { calls: 'B.step' }, writes), false);
+  assert.equal(leadsToEffect(before, { calls: 'B.step' }, writes), true);
 });

@@ -18,11 +18,11 @@ function findingsOf(text: string, rules: readonly Rule[], options: Partial<LintO
   return lint(extract('lib/a.ex', text), { ...defaults, rules, ...options }).findings;
 }
 
-const finds = (id: string, ...findings: readonly Finding[]): Rule => rule(id, { check: () => findings });
+const ruleReporting = (id: string, ...findings: readonly Finding[]): Rule => rule(id, { check: () => findings });
 const at = (start: number, end: number, more: Partial<Finding> = {}): Finding => ({ range: { start, end }, message: 'Found.', ...more });
 
 test('findings come in the order of the text, then by rule', () => {
-  const rules = [finds('b-rule', at(4, 6), at(0, 2)), finds('a-rule', at(4, 6), at(4, 5), at(1, 9))];
+  const rules = [ruleReporting('b-rule', at(4, 6), at(0, 2)), ruleReporting('a-rule', at(4, 6), at(4, 5), at(1, 9))];
   const order = findingsOf('0123456789', rules).map((finding) => [finding.range.start, finding.range.end, finding.rule.id]);
   assert.deepEqual(order, [
     [0, 2, 'b-rule'],
@@ -37,9 +37,9 @@ test('`yieldsTo` drops a finding if the more specific rule reports on the same l
   const general = rule('a-general', { check: () => [at(0, 2), at(6, 8)], yieldsTo: ['b-specific'] });
   const said = (specific: Rule, options: Partial<LintOptions> = {}) =>
     findingsOf('0123\n56789', [general, specific], options).map((finding) => `${finding.rule.id} ${finding.range.start}`);
-  assert.deepEqual(said(finds('b-specific', at(3, 4))), ['b-specific 3', 'a-general 6']);
-  assert.deepEqual(said(finds('b-specific', at(3, 4, { strict: true }))), ['a-general 0', 'a-general 6']);
-  assert.deepEqual(said(finds('b-specific', at(3, 4)), { levelOf: (one) => (one.id === 'b-specific' ? 'off' : 'info') }), [
+  assert.deepEqual(said(ruleReporting('b-specific', at(3, 4))), ['b-specific 3', 'a-general 6']);
+  assert.deepEqual(said(ruleReporting('b-specific', at(3, 4, { strict: true }))), ['a-general 0', 'a-general 6']);
+  assert.deepEqual(said(ruleReporting('b-specific', at(3, 4)), { levelOf: (one) => (one.id === 'b-specific' ? 'off' : 'info') }), [
     'a-general 0',
     'a-general 6',
   ]);
@@ -54,14 +54,16 @@ test('every id in `yieldsTo` is an existing rule', () => {
 });
 
 test('a strict-only finding is dropped outside the strict profile', () => {
-  const rules = [finds('a-rule', at(0, 2, { strict: true }), at(4, 6))];
+  const rules = [ruleReporting('a-rule', at(0, 2, { strict: true }), at(4, 6))];
   const starts = (options: Partial<LintOptions>) => findingsOf('0123456789', rules, options).map(({ range }) => range.start);
   assert.deepEqual(starts({}), [4]);
   assert.deepEqual(starts({ strict: true }), [0, 4]);
 });
 
 test('duplicate findings of one rule at one range keep only the first', () => {
-  const findings = findingsOf('abc', [finds('a-rule', at(0, 2, { message: 'First.' }), at(0, 2, { message: 'Second.' }), at(0, 3))]);
+  const findings = findingsOf('abc', [
+    ruleReporting('a-rule', at(0, 2, { message: 'First.' }), at(0, 2, { message: 'Second.' }), at(0, 3)),
+  ]);
   assert.deepEqual(
     findings.map((finding) => finding.message),
     ['First.', 'Found.'],
@@ -76,7 +78,7 @@ test('a rule that is off does not run', () => {
   });
   const result = lint(extract('lib/a.ex', 'a'), {
     ...defaults,
-    rules: [off, finds('on-rule', at(0, 1))],
+    rules: [off, ruleReporting('on-rule', at(0, 1))],
     levelOf: (one) => (one === off ? 'off' : 'hint'),
   });
   assert.deepEqual(result.failures, []);
@@ -87,7 +89,7 @@ test('a rule that is off does not run', () => {
 });
 
 test("a finding can override its rule's severity, unless the user has configured it", () => {
-  const rules = [finds('a-rule', at(0, 1, { severity: 'info' }), at(1, 2))];
+  const rules = [ruleReporting('a-rule', at(0, 1, { severity: 'info' }), at(1, 2))];
   const severities = (levelOf: () => Level, isConfigured: boolean) =>
     findingsOf('abc', rules, { levelOf, isConfigured: () => isConfigured }).map((finding) => finding.severity);
   assert.deepEqual(
@@ -108,7 +110,7 @@ test('a rule that throws loses only its own findings', () => {
       throw error;
     },
   });
-  const result = lint(extract('lib/a.ex', 'abc'), { ...defaults, rules: [failing, finds('other-rule', at(1, 2))] });
+  const result = lint(extract('lib/a.ex', 'abc'), { ...defaults, rules: [failing, ruleReporting('other-rule', at(1, 2))] });
   assert.deepEqual(result.failures, [{ rule: failing, error }]);
   assert.deepEqual(
     result.findings.map((finding) => finding.rule.id),
@@ -129,7 +131,7 @@ test('a rule receives the file and the lint context', () => {
 });
 
 test('only the rules in `candidates` run', () => {
-  const rules = [finds('a-rule', at(0, 1)), finds('b-rule', at(0, 1))];
+  const rules = [ruleReporting('a-rule', at(0, 1)), ruleReporting('b-rule', at(0, 1))];
   assert.deepEqual(
     findingsOf('a', rules, { candidates: rules.slice(1) }).map((finding) => finding.rule.id),
     ['b-rule'],
@@ -165,7 +167,7 @@ test('no text makes a rule throw', () => {
   );
 });
 
-const triggered = (id: string, triggers: Rule['triggers']): Rule => rule(id, { triggers });
+const ruleWithTriggers = (id: string, triggers: Rule['triggers']): Rule => rule(id, { triggers });
 
 /** Returns the ids of the rules that the prefilter selects for the text. */
 function candidates(text: string, ...rules: readonly Rule[]): readonly string[] {
@@ -173,7 +175,7 @@ function candidates(text: string, ...rules: readonly Rule[]): readonly string[] 
 }
 
 test('a call trigger needs its module and function name as whole words anywhere in the text', () => {
-  const call = triggered('call', { calls: [':rpc.call/4'] });
+  const call = ruleWithTriggers('call', { calls: [':rpc.call/4'] });
   assert.deepEqual(candidates(':rpc.call(n, M, :f, [])', call), ['call']);
   assert.deepEqual(candidates('import :rpc\n\ncall(n, M, :f, [])', call), ['call']);
   assert.deepEqual(candidates('apply(:rpc, :call, args)', call), ['call']);
@@ -183,7 +185,7 @@ test('a call trigger needs its module and function name as whole words anywhere 
 });
 
 test('a call trigger with a nested module needs all its segments, in any form of alias', () => {
-  const call = triggered('call', { calls: ['Phoenix.PubSub.broadcast!/3'] });
+  const call = ruleWithTriggers('call', { calls: ['Phoenix.PubSub.broadcast!/3'] });
   assert.deepEqual(candidates('alias Phoenix.{PubSub, Tracker}\nPubSub.broadcast!(a, b, c)', call), ['call']);
   assert.deepEqual(candidates('alias Phoenix.PubSub, as: Bus\nBus.broadcast!(a, b, c)', call), ['call']);
   assert.deepEqual(candidates('Phoenix.PubSub.broadcast(a, b, c)', call), []);
@@ -191,23 +193,23 @@ test('a call trigger with a nested module needs all its segments, in any form of
 });
 
 test('a wildcard trigger needs only the module, and a Kernel trigger only the function name', () => {
-  assert.deepEqual(candidates(':ra.start()', triggered('ra', { calls: [':ra.*'] })), ['ra']);
-  assert.deepEqual(candidates(':rabbit.start()', triggered('ra', { calls: [':ra.*'] })), []);
-  assert.deepEqual(candidates('send(pid, :a)', triggered('send', { calls: ['Kernel.send/2'] })), ['send']);
+  assert.deepEqual(candidates(':ra.start()', ruleWithTriggers('ra', { calls: [':ra.*'] })), ['ra']);
+  assert.deepEqual(candidates(':rabbit.start()', ruleWithTriggers('ra', { calls: [':ra.*'] })), []);
+  assert.deepEqual(candidates('send(pid, :a)', ruleWithTriggers('send', { calls: ['Kernel.send/2'] })), ['send']);
 });
 
 test('word triggers match whole words, including a trailing `?`', () => {
-  const word = triggered('word', { words: ['lock?', 'monitor_nodes'] });
+  const word = ruleWithTriggers('word', { words: ['lock?', 'monitor_nodes'] });
   assert.deepEqual(candidates('lock?(a)', word), ['word']);
   assert.deepEqual(candidates('monitor_nodes: true', word), ['word']);
   assert.deepEqual(candidates('lock(a)', word), []);
-  assert.deepEqual(candidates('lock', triggered('word', { words: ['lock'] })), ['word']);
-  assert.deepEqual(candidates('a = lock!=b', triggered('word', { words: ['lock'] })), ['word']);
-  assert.deepEqual(candidates('blocks', triggered('word', { words: ['lock'] })), []);
+  assert.deepEqual(candidates('lock', ruleWithTriggers('word', { words: ['lock'] })), ['word']);
+  assert.deepEqual(candidates('a = lock!=b', ruleWithTriggers('word', { words: ['lock'] })), ['word']);
+  assert.deepEqual(candidates('blocks', ruleWithTriggers('word', { words: ['lock'] })), []);
 });
 
 test('part triggers match case-insensitively, and may overlap', () => {
-  const rules = ['quorum', 'clock', 'lock', 'lock_'].map((part) => triggered(part, { parts: [part] }));
+  const rules = ['quorum', 'clock', 'lock', 'lock_'].map((part) => ruleWithTriggers(part, { parts: [part] }));
   assert.deepEqual(candidates('def has_Quorum?', ...rules), ['quorum']);
   assert.deepEqual(candidates('Wallclock_a', ...rules), ['clock', 'lock', 'lock_']);
   assert.deepEqual(candidates('BLOCK', ...rules), ['lock']);
@@ -220,7 +222,7 @@ test('a file with a suppression is parsed, as the suppression may be unused', ()
 });
 
 test('the prefilter selects a rule exactly if the text has all words of its trigger', () => {
-  const rules = [callRule('a-rule', 'A.B.f'), callRule('b-rule', ':ra.g!'), triggered('c-rule', { words: ['c?'] })];
+  const rules = [callRule('a-rule', 'A.B.f'), callRule('b-rule', ':ra.g!'), ruleWithTriggers('c-rule', { words: ['c?'] })];
   const prefilter = createPrefilter(rules);
   const word = fc.constantFrom('A', 'B', 'f', ':ra', 'g!', 'c?', 'x1', '_');
   const gap = fc.constantFrom(' ', '.', '\n', '(', ':', '🦄');

@@ -1,7 +1,7 @@
 /** Tests that lost-update rules judge getters and setters by their bodies, and report each race once. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { noSources } from '../../core/analysis/sources/project-sources';
+import { emptySources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { type LintFinding, lint } from '../../core/lint/linter';
 import { buildProject } from '../../core/project/build';
@@ -15,7 +15,7 @@ const path = 'lib/a.ex';
 /** Lints the module `A`, beside a module `B` in another file. */
 function check(a: string, b = '', ids = [kv, ets, 'unused-suppression']) {
   const text = `defmodule A do\n${a}\nend\n`;
-  const sources = noSources(extract).with(new Map(Object.entries({ [path]: text, 'lib/b.ex': `defmodule B do\n${b}\nend\n` })));
+  const sources = emptySources(extract).with(new Map(Object.entries({ [path]: text, 'lib/b.ex': `defmodule B do\n${b}\nend\n` })));
   const context = { rpcWrappers: [], project: buildProject({ root: '', texts: new Map(), sources }) };
   const rules = allRules.filter(({ id }) => ids.includes(id));
   const result = lint(sources.of(path, text).facts(), { rules, context, levelOf: ({ severity }) => severity });

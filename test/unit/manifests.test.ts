@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { lintManifest, lintProject } from '../../core/lint/linter';
 import { createManifestPrefilter } from '../../core/lint/prefilter';
 import type { Rule } from '../../core/lint/rule';
-import { isForTrial, isManifest, manifestFacts } from '../../core/project/manifests';
+import { isDevOrSamplePath, isManifest, manifestFacts } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
 import { parsedProject } from '../support/project';
 import { rule } from '../support/rules';
@@ -20,7 +20,7 @@ function settingRule(id: string, setting: string, parts: Partial<Rule> = {}): Ru
   });
 }
 
-const named = settingRule('named-node', 'RELEASE_NODE');
+const nodeNameRule = settingRule('named-node', 'RELEASE_NODE');
 const broken = settingRule('broken-rule', 'RELEASE_MODE', {
   checkProject() {
     throw new Error('broken');
@@ -64,10 +64,10 @@ test('isManifest recognises deployment files, and isForTrial those for developme
     '.env.local.yml',
   ];
   assert.deepEqual(
-    trials.filter((path) => !isForTrial(path)),
+    trials.filter((path) => !isDevOrSamplePath(path)),
     [],
   );
-  assert.deepEqual(['docker-compose.yml', 'deploy/latest.yaml', 'fly.toml', 'rel/env.sh.eex'].filter(isForTrial), []);
+  assert.deepEqual(['docker-compose.yml', 'deploy/latest.yaml', 'fly.toml', 'rel/env.sh.eex'].filter(isDevOrSamplePath), []);
 });
 
 test('comments are found according to the syntax of each manifest format', () => {
@@ -136,7 +136,7 @@ test('checkProject runs once per project, while severities and suppressions appl
   const counted = settingRule('named-node', 'RELEASE_NODE', {
     *checkProject(project) {
       asked++;
-      yield* named.checkProject?.(project) ?? [];
+      yield* nodeNameRule.checkProject?.(project) ?? [];
     },
   });
   const last = rule('last-rule', {

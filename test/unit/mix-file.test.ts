@@ -23,7 +23,7 @@ end
 `.replaceAll('\n', eol);
 }
 
-function added(text: string): string | undefined {
+function withDependenciesAdded(text: string): string | undefined {
   const made = dependenciesEdit(text, [ra, telemetry]);
   return made && (made.edit ? applyEdits(text, [made.edit]) : text);
 }
@@ -57,7 +57,7 @@ const cases: readonly { readonly title: string; readonly before: string; readonl
 for (const { title, before, after } of cases) {
   for (const [name, eol] of Object.entries({ LF: '\n', CRLF: '\r\n' })) {
     test(`packages are added to mix.exs: ${title}, ${name}`, () => {
-      assert.equal(added(mix(before, eol)), mix(after, eol));
+      assert.equal(withDependenciesAdded(mix(before, eol)), mix(after, eol));
     });
   }
 }
@@ -69,7 +69,7 @@ test('dependencies already in mix.exs are left unchanged', () => {
 
 test('an inline `deps:` list is edited, but a missing, computed or unclosed list is not', () => {
   assert.equal(
-    added('[app: :shop, deps: [{:plug, "1.0"}]]'),
+    withDependenciesAdded('[app: :shop, deps: [{:plug, "1.0"}]]'),
     '[app: :shop, deps: [{:plug, "1.0"}, {:ra, "~> 3.1"}, {:telemetry, "~> 1.0"}]]',
   );
   for (const text of ['', 'defp deps do\n  base() ++ []\nend', 'defp deps do\n  [{:plug, "1.0"}', 'defp deps_of(x) do\n []\nend']) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { fieldWrites } from '../../core/analysis/summaries/field-writes';
 import { definitionOf, dependsOn, precedes, sameValue } from '../../core/analysis/values/data-flow';
-import { hasRealRequester } from '../../core/analysis/values/lock-arguments';
+import { mayHaveDistinctRequester } from '../../core/analysis/values/lock-arguments';
 import { type Origin, originsOf } from '../../core/analysis/values/origins';
 import { createExtractor } from '../../core/elixir/extract';
 import { callsTo, type FileFacts } from '../../core/elixir/facts';
@@ -247,7 +247,7 @@ test('a :global lock requester that is the same for all callers is not a real re
       'a.ex',
       `def f(table, owner_pid) do\n  me = self()\n  :global.trans(${id}, fn -> log(me, table, owner_pid) end)\nend`,
     );
-    return hasRealRequester(file, callsTo(file, [':global.trans'])[0]!);
+    return mayHaveDistinctRequester(file, callsTo(file, [':global.trans'])[0]!);
   };
   assert.deepEqual(['{:a, self()}', '{:a, me}', '{:a, owner_pid}', '{:a, {node(), self()}}', '{:a, node()}', 'id()'].map(real), [
     true,

@@ -8,78 +8,96 @@ import { createDoctor } from '../../doctor/doctor';
 import { ProbeOutputError } from '../../doctor/probe/output';
 import { probeScript } from '../../doctor/probe/script';
 import { diagnoseText } from '../support/diagnose';
-import { a, b, c, clock, dns, frozen, hosts, mnesia, type Parts, probeOutput, raServer } from '../support/probe-output';
+import {
+  a,
+  b,
+  c,
+  clock,
+  dns,
+  frozenNodeOverrides,
+  hosts,
+  mnesia,
+  type ProbeOverrides,
+  probeOutput,
+  raServer,
+} from '../support/probe-output';
 
-const three = (third: Parts = {}, others: Parts = {}) => probeOutput({ [a]: others, [b]: others, [c]: { ...others, ...third } });
-const apart = (third: Parts, name: string = c, others: Parts = {}) =>
+const threeNodeProbe = (third: ProbeOverrides = {}, others: ProbeOverrides = {}) =>
+  probeOutput({ [a]: others, [b]: others, [c]: { ...others, ...third } });
+const isolatedNodeProbe = (third: ProbeOverrides, name: string = c, others: ProbeOverrides = {}) =>
   probeOutput({ [a]: others, [b]: others }) + probeOutput({ [name]: { ...others, ...third } });
-const pair = (both: Parts) => probeOutput({ [a]: both, [b]: both });
+const pair = (both: ProbeOverrides) => probeOutput({ [a]: both, [b]: both });
 
 /** Returns the ids of the likely and certain causes. */
 const causesOf = (text: string) => diagnoseText(text).causes.flatMap(({ id, likelihood }) => (likelihood === 'possible' ? [] : [id]));
 const evidenceOf = (text: string, id: string) =>
   diagnoseText(text).causes.flatMap((cause) => (cause.id === id ? cause.evidence.map((one) => one.text) : []));
 
-const tool = (distribution: object): Parts => ({
+const tool = (distribution: object): ProbeOverrides => ({
   distribution: { otp: '25', tick_time: 15, release: null, ...distribution },
   applications: { shop: undefined, elixir: '1.14.0' },
   clock: clock(90_000),
 });
-const withTool = (name: string, kind: 'visible' | 'hidden', parts: Parts) =>
+const withTool = (name: string, kind: 'visible' | 'hidden', parts: ProbeOverrides) =>
   probeOutput({
     [a]: { distribution: { visible: [b], ...(kind === 'visible' ? { visible: [b, name] } : { hidden: [name] }) } },
     [b]: { distribution: { visible: [a] } },
     [name]: parts,
   });
-const holding = (holder: string) => ({ count: 1, names: [{ name: '{:job, %22%22 <> ...}', hash: 7, holder }] });
-const sees = (...visible: string[]): Parts => ({ distribution: { visible } });
+const globalNameHeldBy = (holder: string) => ({ count: 1, names: [{ name: '{:job, %22%22 <> ...}', hash: 7, holder }] });
+const sees = (...visible: string[]): ProbeOverrides => ({ distribution: { visible } });
 
-const failsAt = (peer: string, failed: string, reason = 'econnrefused'): Parts => ({ reach: [{ peer, failed, reason, port: 9100 }] });
-const reaching = (...peers: string[]): Parts => ({ reach: peers.map((peer) => ({ peer, port: 9100 })) });
-const listing = { discovery: dns([a, b, c]) };
+const failsAt = (peer: string, failed: string, reason = 'econnrefused'): ProbeOverrides => ({
+  reach: [{ peer, failed, reason, port: 9100 }],
+});
+const canReach = (...peers: string[]): ProbeOverrides => ({ reach: peers.map((peer) => ({ peer, port: 9100 })) });
+const dnsListsAllNodes = { discovery: dns([a, b, c]) };
 
-const load = (...samples: object[]): Parts => ({ load: samples.map((sample) => ({ run_queue: 0, schedulers: 2, ...sample })) });
+const load = (...samples: object[]): ProbeOverrides => ({ load: samples.map((sample) => ({ run_queue: 0, schedulers: 2, ...sample })) });
 const unsent = (...sizes: number[]) =>
   load(...sizes.map((bytes, index) => ({ unsent: bytes ? { [c]: { bytes, sent: index * 1e6 } } : {} })));
-const waiting = (name: string, queues: number[], status = 'waiting', at = ['gen', 'do_call', 4]): Parts => ({
+const waiting = (name: string, queues: number[], status = 'waiting', at = ['gen', 'do_call', 4]): ProbeOverrides => ({
   processes: queues.map((queue) => (queue < 0 ? [] : [{ name, status, at, queue }])),
 });
 
 const healthy: Record<string, string> = {
-  'a burst of work': three(load({ run_queue: 900 }, { run_queue: 400 }, { run_queue: 3 })),
-  'a short run queue on many schedulers': three(load(...Array(3).fill({ run_queue: 200, schedulers: 32 }))),
+  'a burst of work': threeNodeProbe(load({ run_queue: 900 }, { run_queue: 400 }, { run_queue: 3 })),
+  'a short run queue on many schedulers': threeNodeProbe(load(...Array(3).fill({ run_queue: 200, schedulers: 32 }))),
   'a link that was busy for a moment': probeOutput({ [a]: unsent(70_000, 0, 70_000), [c]: {} }),
-  'one registration after another': three(load(...[1, 2, 3].map((id) => ({ lock: [[a, id]] })))),
-  'a kernel server that was busy for a moment': three(waiting('global_name_server', [4, -1, 4])),
-  'a kernel server that catches up': three(waiting('global_name_server', [40, 20, 4])),
-  'a process that leaves a message in its mailbox': three(waiting('user', [1, 1, 1])),
-  'a long mailbox that drains': three(waiting('Elixir.Shop.Import', [50_000, 30_000, 12_000], 'running')),
-  'a sender that waits for a port': three(waiting('Elixir.Shop.Export', [0, 0, 0], 'suspended', ['erlang', 'port_command', 2])),
-  'three nodes': three(),
-  'the outputs of all nodes': three() + probeOutput({ [b]: {}, [a]: {}, [c]: {} }),
-  'discovery, Mnesia, :ra and :global': three(
+  'one registration after another': threeNodeProbe(load(...[1, 2, 3].map((id) => ({ lock: [[a, id]] })))),
+  'a kernel server that was busy for a moment': threeNodeProbe(waiting('global_name_server', [4, -1, 4])),
+  'a kernel server that catches up': threeNodeProbe(waiting('global_name_server', [40, 20, 4])),
+  'a process that leaves a message in its mailbox': threeNodeProbe(waiting('user', [1, 1, 1])),
+  'a long mailbox that drains': threeNodeProbe(waiting('Elixir.Shop.Import', [50_000, 30_000, 12_000], 'running')),
+  'a sender that waits for a port': threeNodeProbe(waiting('Elixir.Shop.Export', [0, 0, 0], 'suspended', ['erlang', 'port_command', 2])),
+  'three nodes': threeNodeProbe(),
+  'the outputs of all nodes': threeNodeProbe() + probeOutput({ [b]: {}, [a]: {}, [c]: {} }),
+  'discovery, Mnesia, :ra and :global': threeNodeProbe(
     { ra: raServer('leader') },
-    { discovery: dns([a, b, c]), mnesia: mnesia([a, b, c]), ra: raServer('follower'), global: holding(a) },
+    { discovery: dns([a, b, c]), mnesia: mnesia([a, b, c]), ra: raServer('follower'), global: globalNameHeldBy(a) },
   ),
   'the node of rpc': withTool('rpc-1f-shop@10.0.0.1', 'hidden', tool({ visible: [], hidden: [a], is_hidden: true, release: 'shop' })),
   'a visible shell of another version': withTool('me@10.9.9.9', 'visible', tool({ visible: [a] })),
-  'a suspended remote shell': withTool('rem-1f-shop@10.0.0.1', 'hidden', frozen),
-  'a C node': withTool('c1@10.0.0.1', 'hidden', frozen),
-  'a slow answer from the clock': three({ clock: clock(2_000, 1_900) }),
-  'a part that timed out': three({ applications: 'timeout', ra: 'timeout' }),
-  'A and AAAA records': three({}, { discovery: dns([a, b, c, 'shop@fd00::1', 'shop@fd00::2', 'shop@fd00::3']) }),
-  'another release in another version': three({ distribution: { release: 'worker', otp: '26' }, applications: { elixir: '1.16.0' } }),
-  'open ports': probeOutput({ [a]: reaching(b), [b]: reaching(a) }),
-  'no epmd': three({}, { epmd: { used: false, names: null } }),
+  'a suspended remote shell': withTool('rem-1f-shop@10.0.0.1', 'hidden', frozenNodeOverrides),
+  'a C node': withTool('c1@10.0.0.1', 'hidden', frozenNodeOverrides),
+  'a slow answer from the clock': threeNodeProbe({ clock: clock(2_000, 1_900) }),
+  'a part that timed out': threeNodeProbe({ applications: 'timeout', ra: 'timeout' }),
+  'A and AAAA records': threeNodeProbe({}, { discovery: dns([a, b, c, 'shop@fd00::1', 'shop@fd00::2', 'shop@fd00::3']) }),
+  'another release in another version': threeNodeProbe({
+    distribution: { release: 'worker', otp: '26' },
+    applications: { elixir: '1.16.0' },
+  }),
+  'open ports': probeOutput({ [a]: canReach(b), [b]: canReach(a) }),
+  'no epmd': threeNodeProbe({}, { epmd: { used: false, names: null } }),
   'a star without connect_all': probeOutput({
     [a]: { distribution: { connect_all: false } },
     [b]: { distribution: { connect_all: false, visible: [a] } },
     [c]: { distribution: { connect_all: false, visible: [a] } },
   }),
-  'a name that moved between two reads': three({ global: holding(b) }, { global: holding(a) }),
+  'a name that moved between two reads': threeNodeProbe({ global: globalNameHeldBy(b) }, { global: globalNameHeldBy(a) }),
   'a replaced pod in the Mnesia schema': pair({ discovery: dns([a, b]), mnesia: mnesia([a, b]) }),
   'a node before and after a restart':
-    three() + probeOutput({ [a]: { distribution: { creation: 2, uptime: 10 } }, [b]: {}, [c]: {} }, { time: 1_000_030 }),
+    threeNodeProbe() + probeOutput({ [a]: { distribution: { creation: 2, uptime: 10 } }, [b]: {}, [c]: {} }, { time: 1_000_030 }),
 };
 
 for (const [name, text] of Object.entries(healthy)) {
@@ -90,37 +108,48 @@ for (const [name, text] of Object.entries(healthy)) {
 }
 
 const broken: Record<string, readonly [output: string, ...causes: string[]]> = {
-  'a frozen node': [three(frozen), 'node-not-responding'],
+  'a frozen node': [threeNodeProbe(frozenNodeOverrides), 'node-not-responding'],
   'a frozen node, for which data and the lock wait': [
-    probeOutput({ [a]: load(...Array(3).fill({ unsent: { [c]: { bytes: 70_000, sent: 5e6 } }, lock: [[a, 1]] })), [c]: frozen }),
+    probeOutput({
+      [a]: load(...Array(3).fill({ unsent: { [c]: { bytes: 70_000, sent: 5e6 } }, lock: [[a, 1]] })),
+      [c]: frozenNodeOverrides,
+    }),
     'node-not-responding',
   ],
-  'two sides': [apart({}), 'cluster-partitioned'],
+  'two sides': [isolatedNodeProbe({}), 'cluster-partitioned'],
   'a missing link': [probeOutput({ [a]: {}, [b]: sees(a), [c]: sees(a) }), 'link-missing'],
   'a missing link, from one of its ends': [probeOutput({ [b]: sees(a), [a]: sees(b, c) }), 'link-missing'],
-  'a link that one end has closed': [three(sees(a)), 'views-disagree'],
+  'a link that one end has closed': [threeNodeProbe(sees(a)), 'views-disagree'],
   'connect_all off on one node': [
     probeOutput({ [a]: {}, [b]: sees(a), [c]: { distribution: { visible: [a], connect_all: false } } }),
     'connect-all-off',
     'link-missing',
   ],
   'a hidden node': [withTool(c, 'hidden', { distribution: { visible: [], hidden: [a], is_hidden: true } }), 'node-hidden'],
-  'a short name': [apart({ distribution: { long_names: false } }, 'shop@web3'), 'short-name-dials-long'],
-  'IPv6 on one node': [apart({ distribution: { protocol: 'inet6_tcp' } }, 'shop@fd00::3'), 'address-families-differ'],
-  'TLS on one node': [apart({ distribution: { protocol: 'inet_tls' } }), 'tls-distribution-mismatch'],
-  'another port of epmd': [apart({ epmd: { port: '4370' } }), 'peer-not-in-epmd'],
-  'a list of allowed nodes': [apart({ distribution: { allowed: ['x@y.z'] } }), 'node-not-allowed'],
-  'listening on loopback': [apart({ distribution: { interface: '127.0.0.1' } }), 'listens-on-other-address', 'cluster-partitioned'],
+  'a short name': [isolatedNodeProbe({ distribution: { long_names: false } }, 'shop@web3'), 'short-name-dials-long'],
+  'IPv6 on one node': [isolatedNodeProbe({ distribution: { protocol: 'inet6_tcp' } }, 'shop@fd00::3'), 'address-families-differ'],
+  'TLS on one node': [isolatedNodeProbe({ distribution: { protocol: 'inet_tls' } }), 'tls-distribution-mismatch'],
+  'another port of epmd': [isolatedNodeProbe({ epmd: { port: '4370' } }), 'peer-not-in-epmd'],
+  'a list of allowed nodes': [isolatedNodeProbe({ distribution: { allowed: ['x@y.z'] } }), 'node-not-allowed'],
+  'listening on loopback': [
+    isolatedNodeProbe({ distribution: { interface: '127.0.0.1' } }),
+    'listens-on-other-address',
+    'cluster-partitioned',
+  ],
   'a cookie for one peer': [pair({}) + probeOutput({ [c]: {} }, { otherCookieFor: [a] }), 'peer-cookie-set', 'cluster-partitioned'],
-  'hosts without a timeout': [apart({}, c, { discovery: hosts([a, b, c], false) }), 'strategy-connects-once', 'cluster-partitioned'],
+  'hosts without a timeout': [
+    isolatedNodeProbe({}, c, { discovery: hosts([a, b, c], false) }),
+    'strategy-connects-once',
+    'cluster-partitioned',
+  ],
   'hosts without the peer': [
-    apart({ discovery: hosts([]) }, c, { discovery: hosts([a, b]) }),
+    isolatedNodeProbe({ discovery: hosts([]) }, c, { discovery: hosts([a, b]) }),
     'discovery-finds-nobody',
     'cluster-partitioned',
   ],
   'a listed node that is absent': [pair({ discovery: dns([a, b, c]) }), 'expected-node-absent'],
   'another base name': [
-    apart({ discovery: dns(['v2@10.0.0.1', 'v2@10.0.0.2', 'v2@10.0.0.3']) }, 'v2@10.0.0.3', { discovery: dns([a, b, c]) }),
+    isolatedNodeProbe({ discovery: dns(['v2@10.0.0.1', 'v2@10.0.0.2', 'v2@10.0.0.3']) }, 'v2@10.0.0.3', { discovery: dns([a, b, c]) }),
     'base-name-differs',
   ],
   'a host name where DNS gives addresses': [probeOutput({ 'shop@web1.internal': { discovery: dns([a, b]) } }), 'host-part-differs'],
@@ -128,46 +157,57 @@ const broken: Record<string, readonly [output: string, ...causes: string[]]> = {
   'a node that epmd does not have': [pair({ discovery: hosts([a, b, 'job@10.0.0.1']) }), 'peer-not-running', 'expected-node-absent'],
   'discovery that is off': [probeOutput({ [a]: { applications: { dns_cluster: '0.2.0' } } }), 'discovery-off'],
   'discovery that is suspended': [
-    apart({}, c, { discovery: { topologies: [{ ...hosts([a, b, c]).topologies[0], suspended: true }] } }),
+    isolatedNodeProbe({}, c, { discovery: { topologies: [{ ...hosts([a, b, c]).topologies[0], suspended: true }] } }),
     'discovery-off',
     'cluster-partitioned',
   ],
   'an empty DNS answer': [probeOutput({ [a]: { discovery: dns([]) } }), 'discovery-finds-nobody'],
   'no distribution': [probeOutput({ 'nonode@nohost': {} }), 'node-not-distributed'],
   'one name for two VMs': [probeOutput({ [a]: {} }) + probeOutput({ [a]: { distribution: { creation: 2 } } }), 'nodes-share-a-name'],
-  'an epmd that only its own host reaches': [three(reaching(a, b), failsAt(c, 'epmd')), 'epmd-unreachable'],
-  'a closed port of a connected node': [three(reaching(a, b), failsAt(c, 'port', 'timeout')), 'port-blocked'],
+  'an epmd that only its own host reaches': [threeNodeProbe(canReach(a, b), failsAt(c, 'epmd')), 'epmd-unreachable'],
+  'a closed port of a connected node': [threeNodeProbe(canReach(a, b), failsAt(c, 'port', 'timeout')), 'port-blocked'],
   'a connected node that listens on loopback': [
-    three({ ...reaching(a), distribution: { interface: '127.0.0.1' } }, failsAt(c, 'port')),
+    threeNodeProbe({ ...canReach(a), distribution: { interface: '127.0.0.1' } }, failsAt(c, 'port')),
     'listens-on-other-address',
   ],
-  'a closed port of an absent node': [pair({ ...listing, ...failsAt(c, 'port') }), 'port-blocked', 'expected-node-absent'],
+  'a closed port of an absent node': [pair({ ...dnsListsAllNodes, ...failsAt(c, 'port') }), 'port-blocked', 'expected-node-absent'],
   'a listed host that does not resolve': [
     pair({ discovery: hosts([a, b, 'job@db.lan']), ...failsAt('job@db.lan', 'dns', 'nxdomain') }),
     'host-does-not-resolve',
   ],
-  'open ports and no connection': [apart(reaching(a, b), c, { ...listing, ...reaching(c) }), 'cookies-differ', 'cluster-partitioned'],
+  'open ports and no connection': [
+    isolatedNodeProbe(canReach(a, b), c, { ...dnsListsAllNodes, ...canReach(c) }),
+    'cookies-differ',
+    'cluster-partitioned',
+  ],
   'a wrong address in the list': [probeOutput({ [a]: { discovery: hosts([a, 'job@10.0.0.9']) }, 'job@10.0.0.2': {} }), 'host-part-differs'],
-  'connect_all off in a full mesh': [three({ distribution: { connect_all: false } }), 'connect-all-off'],
+  'connect_all off in a full mesh': [threeNodeProbe({ distribution: { connect_all: false } }), 'connect-all-off'],
   'no connection on demand': [probeOutput({ [a]: { distribution: { auto_connect: 'never' } } }), 'auto-connect-off'],
   'a fault of one node and another node that is absent': [
-    apart({ distribution: { protocol: 'inet_tls' } }, c, { discovery: dns([a, b, c, 'shop@10.0.0.4']) }),
+    isolatedNodeProbe({ distribution: { protocol: 'inet_tls' } }, c, { discovery: dns([a, b, c, 'shop@10.0.0.4']) }),
     'tls-distribution-mismatch',
     'expected-node-absent',
   ],
-  'a dead epmd': [three({ epmd: { names: null } }), 'peer-not-in-epmd'],
-  'another tick time': [three({ distribution: { tick_time: 8 } }), 'tick-times-differ'],
-  'overlap protection off on one node': [three({ distribution: { prevent_overlap: false } }), 'overlap-settings-differ'],
-  'another version': [three({ applications: { shop: '1.1.0' } }), 'versions-differ'],
-  'a stopped application': [three({ applications: { shop: undefined } }), 'application-stopped'],
-  'a wrong clock': [three({ clock: clock(-4_200) }), 'clock-skew'],
-  'a name on both sides': [apart({ global: holding(c) }, c, { global: holding(a) }), 'cluster-partitioned', 'global-name-held-twice'],
-  'Mnesia after a healed partition': [three({ mnesia: mnesia([c]) }, { mnesia: mnesia([a, b]) }), 'mnesia-diverged'],
-  'Mnesia stopped': [three({ mnesia: { status: 'stopped' } }, { mnesia: mnesia([a, b]) }), 'mnesia-stopped'],
-  'Mnesia that never joined': [three({ mnesia: mnesia([c], [c]) }, { mnesia: mnesia([a, b], [a, b]) }), 'mnesia-created-separately'],
+  'a dead epmd': [threeNodeProbe({ epmd: { names: null } }), 'peer-not-in-epmd'],
+  'another tick time': [threeNodeProbe({ distribution: { tick_time: 8 } }), 'tick-times-differ'],
+  'overlap protection off on one node': [threeNodeProbe({ distribution: { prevent_overlap: false } }), 'overlap-settings-differ'],
+  'another version': [threeNodeProbe({ applications: { shop: '1.1.0' } }), 'versions-differ'],
+  'a stopped application': [threeNodeProbe({ applications: { shop: undefined } }), 'application-stopped'],
+  'a wrong clock': [threeNodeProbe({ clock: clock(-4_200) }), 'clock-skew'],
+  'a name on both sides': [
+    isolatedNodeProbe({ global: globalNameHeldBy(c) }, c, { global: globalNameHeldBy(a) }),
+    'cluster-partitioned',
+    'global-name-held-twice',
+  ],
+  'Mnesia after a healed partition': [threeNodeProbe({ mnesia: mnesia([c]) }, { mnesia: mnesia([a, b]) }), 'mnesia-diverged'],
+  'Mnesia stopped': [threeNodeProbe({ mnesia: { status: 'stopped' } }, { mnesia: mnesia([a, b]) }), 'mnesia-stopped'],
+  'Mnesia that never joined': [
+    threeNodeProbe({ mnesia: mnesia([c], [c]) }, { mnesia: mnesia([a, b], [a, b]) }),
+    'mnesia-created-separately',
+  ],
   'the minority of :ra': [probeOutput({ [a]: { ra: raServer('pre_vote') } }), 'expected-node-absent', 'ra-no-majority'],
   'two frozen members of :ra': [
-    probeOutput({ [a]: { ra: raServer('leader') }, [b]: frozen, [c]: frozen }),
+    probeOutput({ [a]: { ra: raServer('leader') }, [b]: frozenNodeOverrides, [c]: frozenNodeOverrides }),
     'node-not-responding',
     'ra-no-majority',
   ],
@@ -182,7 +222,7 @@ const broken: Record<string, readonly [output: string, ...causes: string[]]> = {
     probeOutput({ [a]: { ra: raServer('leader') }, [b]: { ra: raServer('follower') }, [c]: {} }),
     'ra-server-stopped',
   ],
-  'no leader': [three({}, { ra: raServer('candidate') }), 'ra-no-leader'],
+  'no leader': [threeNodeProbe({}, { ra: raServer('candidate') }), 'ra-no-leader'],
   'a :ra cluster on each node': [
     probeOutput({ [a]: { ra: raServer('leader', [a]) }, [b]: { ra: raServer('leader', [b]) } }),
     'ra-members-disagree',
@@ -224,7 +264,7 @@ test('clock skew is attributed to the outlier, even if the probe ran there, with
 });
 
 test("the diagnosis lists each node's peers, and says if part of the cluster is missing", () => {
-  const { nodes, unknown } = diagnoseText(probeOutput({ [a]: { ra: raServer('leader') }, [b]: frozen }));
+  const { nodes, unknown } = diagnoseText(probeOutput({ [a]: { ra: raServer('leader') }, [b]: frozenNodeOverrides }));
   assert.deepEqual(nodes, [
     { name: a, sees: [b], notes: ['leader of stock'] },
     { name: b, sees: undefined, notes: ['does not answer'] },
@@ -232,7 +272,7 @@ test("the diagnosis lists each node's peers, and says if part of the cluster is 
   ]);
   assert.match(unknown.join('\n'), /only part of the cluster: there is no answer from shop@10.0.0.2 and shop@10.0.0.3/);
   assert.match(diagnoseText(pair({})).unknown.join(), /If there should be more, this is only part/);
-  assert.deepEqual(diagnoseText(three({}, { discovery: dns([a, b, c]) })).unknown, []);
+  assert.deepEqual(diagnoseText(threeNodeProbe({}, { discovery: dns([a, b, c]) })).unknown, []);
 });
 
 test('commands and advice have the name of the :ra server and the port of epmd', () => {
@@ -240,13 +280,13 @@ test('commands and advice have the name of the :ra server and the port of epmd',
   const commands = causes.map(({ confirm }) => confirm.command).join();
   assert.match(commands, /:"stock"/);
   assert.doesNotMatch(commands, /RA_NAME/);
-  const [closed] = diagnoseText(three(reaching(a), { ...failsAt(c, 'port'), epmd: { port: '24734' } })).causes;
+  const [closed] = diagnoseText(threeNodeProbe(canReach(a), { ...failsAt(c, 'port'), epmd: { port: '24734' } })).causes;
   assert.match(closed?.fix ?? '', /allow 24734 and 9100/);
   for (const { hypothesis } of hypotheses.values()) assert.doesNotMatch(hypothesis.look, /:stock/);
 });
 
 test('a log confirms a cause that the probe alone rates as possible', () => {
-  const text = apart({}, c, { discovery: dns([a, b, c]) });
+  const text = isolatedNodeProbe({}, c, { discovery: dns([a, b, c]) });
   assert.equal(diagnoseText(text).causes.find(({ id }) => id === 'cookies-differ')?.likelihood, 'possible');
   assert.match(diagnoseText(text).unknown.join(), /does not compare cookies.* pass the logs too/);
   const log = `[error] ** Connection attempt from node :"${c}" rejected. Invalid challenge reply. **\n`;
@@ -278,9 +318,10 @@ test("a running node's setting is reported only if it differs from every deploym
       ...facts,
     }) as unknown as Deployment;
   const evidence = (...all: object[]) =>
-    diagnoseText(three(), { findings: [], formation: { deployments: all.map(deployment), contradictions: [], checks: [] } }).causes.flatMap(
-      (cause) => cause.evidence.map(({ text, place }) => `${place?.path}:${place?.line} ${text}`),
-    );
+    diagnoseText(threeNodeProbe(), {
+      findings: [],
+      formation: { deployments: all.map(deployment), contradictions: [], checks: [] },
+    }).causes.flatMap((cause) => cause.evidence.map(({ text, place }) => `${place?.path}:${place?.line} ${text}`));
   assert.deepEqual(evidence({ tickTime: known(20), replicas: known({ min: 5 }), distributionPorts: known({ min: 9000, max: 9010 }) }), [
     `rel/vm.args.eex:3 net_ticktime is 60 on ${a}, ${b} and ${c}, but 20 in the project.`,
     `rel/vm.args.eex:3 The distribution port is 9100 on ${a}, ${b} and ${c}, but 9000 to 9010 in the project.`,
@@ -293,7 +334,7 @@ test("a running node's setting is reported only if it differs from every deploym
 });
 
 test('probe output is found among logs, prompts, prefixes and the echoed script, in chunks of any size', () => {
-  const text = three({ clock: clock(3_000) });
+  const text = threeNodeProbe({ clock: clock(3_000) });
   const each = (wrap: (line: string) => string) => text.trimEnd().split('\n').map(wrap).join('\n');
   const forms = [
     each((line) => `${line}\r`),
@@ -313,7 +354,7 @@ test('probe output is found among logs, prompts, prefixes and the echoed script,
 });
 
 test('truncated output, damaged output and another format are errors', () => {
-  const text = three();
+  const text = threeNodeProbe();
   const fails = (input: string, message: RegExp) =>
     assert.throws(
       () => diagnoseText(input),
@@ -321,7 +362,7 @@ test('truncated output, damaged output and another format are errors', () => {
     );
   for (let end = 40; end < text.length - 1; end += 97) fails(text.slice(0, end), /is truncated: \d+ of its 38 lines/);
   fails(text.slice(200), /is truncated/);
-  fails(text.slice(0, -5) + three(), /is truncated: 1 of/);
+  fails(text.slice(0, -5) + threeNodeProbe(), /is truncated: 1 of/);
   fails(text.replace('"probe"', '"other"'), /is damaged/);
   fails(probeOutput({ 'rem-1f-shop@10.0.0.1': tool({ is_shell: true }) }), /reached no node of the application/);
   fails(text.replaceAll(' v1 ', ' v2 '), /has format 2/);
@@ -329,7 +370,7 @@ test('truncated output, damaged output and another format are errors', () => {
 
 test('malformed probe values are ignored, and control characters in node names are neutralised', () => {
   for (const value of ['null', '7', '"x"', '[[null]]', '{"names":[3],"topologies":[1],"visible":[{}]}']) {
-    const text = three().replace(/("part":"(?!probe|distribution)\w+","value":).*/g, `$1${value}}`);
+    const text = threeNodeProbe().replace(/("part":"(?!probe|distribution)\w+","value":).*/g, `$1${value}}`);
     assert.equal(diagnoseText(text).source, 'probe');
   }
   const diagnosis = diagnoseText(pair({ discovery: hosts(['x%1B[2J%22;@10.0.0.9']) }));
@@ -342,22 +383,26 @@ test('the probe script has no shell quoting characters, defines no module and co
   assert.doesNotMatch(probeScript, /defmodule|Node\.(?:connect|ping)|connect_node|Application\./);
 });
 
-const onPort = (port: number): Parts => ({ epmd: { used: false, names: null, listens: port, dials: port } });
+const onPort = (port: number): ProbeOverrides => ({ epmd: { used: false, names: null, listens: port, dials: port } });
 
 test('nodes without epmd that use different ports are diagnosed as distribution-ports-differ', () => {
-  const text = apart({ ...onPort(9200), ...failsAt(a, 'port') }, c, { ...onPort(9100), ...listing, ...failsAt(c, 'port') });
+  const text = isolatedNodeProbe({ ...onPort(9200), ...failsAt(a, 'port') }, c, {
+    ...onPort(9100),
+    ...dnsListsAllNodes,
+    ...failsAt(c, 'port'),
+  });
   const { causes } = diagnoseText(text);
   assert.deepEqual(
     causes.map(({ id }) => id),
     ['distribution-ports-differ'],
   );
   assert.equal(causes[0]?.evidence[0]?.text, `${a} runs without epmd and dials port 9100, but ${c} listens on port 9200.`);
-  assert.deepEqual(causesOf(three({}, onPort(9100))), []);
+  assert.deepEqual(causesOf(threeNodeProbe({}, onPort(9100))), []);
 });
 
 test('for nodes without epmd, no command or advice mentions epmd', () => {
   const log = `[libcluster:x] unable to connect to :"${c}"\n'global' at :"${a}" failed to connect to :"${c}"\n`;
-  const inputs = [apart({}, c, onPort(9100)), pair({ ...onPort(9100), ...listing, ...failsAt(c, 'port', 'timeout') })];
+  const inputs = [isolatedNodeProbe({}, c, onPort(9100)), pair({ ...onPort(9100), ...dnsListsAllNodes, ...failsAt(c, 'port', 'timeout') })];
   for (const text of [...inputs, ...inputs.map((input) => log + input)]) {
     const { causes } = diagnoseText(text);
     assert.doesNotMatch(JSON.stringify(causes), /epmd|4369/);
@@ -368,24 +413,25 @@ test('for nodes without epmd, no command or advice mentions epmd', () => {
 test('any setting in which only the unconnected node differs is the first cause', () => {
   for (const name of ['net_setuptime', '-dist_listen', 'a_future_setting']) {
     const odd = { settings: { [name]: '1' } };
-    const [first] = diagnoseText(apart(odd, c, listing)).causes;
+    const [first] = diagnoseText(isolatedNodeProbe(odd, c, dnsListsAllNodes)).causes;
     assert.equal(first?.id, 'distribution-settings-differ');
     assert.equal(first?.evidence[0]?.text, `${name} is 1 on ${c}; not set on ${a} and ${b}.`);
     assert.ok(first?.confirm.command.includes(`:${name.replace('-', '')})`));
-    assert.deepEqual(causesOf(three(odd)), []);
+    assert.deepEqual(causesOf(threeNodeProbe(odd)), []);
     assert.deepEqual(causesOf(probeOutput({ [a]: odd, [b]: {} }) + probeOutput({ [c]: odd })), ['cluster-partitioned']);
     const rejected = `** Connection attempt from node :"${c}" rejected. Invalid challenge reply. **\n`;
-    assert.deepEqual(causesOf(rejected + apart(odd)), ['cookies-differ']);
+    assert.deepEqual(causesOf(rejected + isolatedNodeProbe(odd)), ['cookies-differ']);
   }
 });
 
 test('confirmation commands target the outlier node, wherever its name sorts', () => {
   for (const odd of [a, b, c]) {
     const host = odd.split('@')[1];
-    const rest = (parts: Parts) => probeOutput(Object.fromEntries([a, b, c].filter((node) => node !== odd).map((node) => [node, parts])));
+    const rest = (parts: ProbeOverrides) =>
+      probeOutput(Object.fromEntries([a, b, c].filter((node) => node !== odd).map((node) => [node, parts])));
     const renamed = { discovery: dns([a, b, c].map((node) => node.replace('shop', 'v2'))) };
     for (const text of [
-      rest(listing) + probeOutput({ [`v2@${host}`]: renamed }),
+      rest(dnsListsAllNodes) + probeOutput({ [`v2@${host}`]: renamed }),
       rest({}) + probeOutput({ [odd]: { epmd: { port: '1' } } }),
     ])
       assert.equal(diagnoseText(text).causes[0]?.confirm.command, `:erl_epmd.names(~c"${host}")`);
@@ -401,11 +447,11 @@ test('a node near a limit is named, and one that does not answer may be out of d
   };
   for (const [id, limits] of Object.entries(near))
     assert.deepEqual(
-      diagnoseText(three({ limits })).causes.map((cause) => [cause.id, cause.confirm.on]),
+      diagnoseText(threeNodeProbe({ limits })).causes.map((cause) => [cause.id, cause.confirm.on]),
       [[id, c]],
     );
-  assert.deepEqual(causesOf(three({ limits: { port_count: 800 } })), []);
-  assert.match(diagnoseText(three(frozen)).causes[0]?.confirm.command ?? '', /open files/);
+  assert.deepEqual(causesOf(threeNodeProbe({ limits: { port_count: 800 } })), []);
+  assert.match(diagnoseText(threeNodeProbe(frozenNodeOverrides)).causes[0]?.confirm.command ?? '', /open files/);
 });
 
 test('the advice for a stale host list is to update it', () => {
@@ -416,7 +462,7 @@ test('the advice for a stale host list is to update it', () => {
 });
 
 test('open ports imply a cookie mismatch, unless the logs of all nodes show successful connections', () => {
-  const probe = apart(reaching(a, b), c, { ...listing, ...reaching(c) });
+  const probe = isolatedNodeProbe(canReach(a, b), c, { ...dnsListsAllNodes, ...canReach(c) });
   const logs = [a, b, c].map((peer, index) => `pod-${index} | [libcluster:x] connected to :"${peer}"\n`);
   assert.ok(causesOf(logs[0] + probe).includes('cookies-differ'));
   assert.ok(!causesOf(logs.join('') + probe).includes('cookies-differ'));

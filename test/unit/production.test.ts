@@ -34,12 +34,16 @@ function findingIn(files: Files, isConfigured = false) {
   return findings[0] ?? assert.fail();
 }
 
-const said = { compiled: 'info Bug. Not compiled for production.', off: 'info Bug. Only in development or tests.', runs: 'warning Bug.' };
+const expectedByVerdict = {
+  compiled: 'info Bug. Not compiled for production.',
+  off: 'info Bug. Only in development or tests.',
+  runs: 'warning Bug.',
+};
 
-function says(name: string, expected: keyof typeof said, files: Files): void {
+function testVerdict(name: string, expected: keyof typeof expectedByVerdict, files: Files): void {
   test(`${name}: ${expected === 'runs' ? 'stays a warning' : 'is lowered to info'}`, () => {
     const { severity, message } = findingIn(files);
-    assert.equal(`${severity} ${message}`, said[expected]);
+    assert.equal(`${severity} ${message}`, expectedByVerdict[expected]);
   });
 }
 
@@ -55,33 +59,36 @@ const spellings: readonly (readonly [string, string?])[] = [
 
 for (const [paths, functions] of spellings) {
   const files = { 'mix.exs': mix(`app: :shop, elixirc_paths: ${paths}`, functions) };
-  says(`${paths} ${functions} leaves demo out`, 'compiled', { ...files, 'demo/demo.ex': bug });
-  says(`${paths} ${functions} compiles lib`, 'runs', { ...files, 'lib/demo.ex': bug });
+  testVerdict(`${paths} ${functions} leaves demo out`, 'compiled', { ...files, 'demo/demo.ex': bug });
+  testVerdict(`${paths} ${functions} compiles lib`, 'runs', { ...files, 'lib/demo.ex': bug });
 }
 
-says('code under computed elixirc_paths', 'runs', { 'mix.exs': mix('app: :shop, elixirc_paths: Shared.paths()'), 'demo/demo.ex': bug });
-says('a draft beside mix.exs', 'runs', { 'demo.ex': bug });
-says('the lib of another project', 'runs', { 'tools/lib/demo.ex': bug });
+testVerdict('code under computed elixirc_paths', 'runs', {
+  'mix.exs': mix('app: :shop, elixirc_paths: Shared.paths()'),
+  'demo/demo.ex': bug,
+});
+testVerdict('a draft beside mix.exs', 'runs', { 'demo.ex': bug });
+testVerdict('the lib of another project', 'runs', { 'tools/lib/demo.ex': bug });
 
 const umbrella = { 'mix.exs': mix('apps_path: "apps"'), 'apps/a/mix.exs': mix('app: :a, elixirc_paths: ["lib", "web"]') };
-says('code in the elixirc_paths of an umbrella application', 'runs', { ...umbrella, 'apps/a/web/demo.ex': bug });
-says('code outside the elixirc_paths of an umbrella application', 'compiled', { ...umbrella, 'apps/a/demo/demo.ex': bug });
-says('an application that the umbrella leaves out', 'compiled', {
+testVerdict('code in the elixirc_paths of an umbrella application', 'runs', { ...umbrella, 'apps/a/web/demo.ex': bug });
+testVerdict('code outside the elixirc_paths of an umbrella application', 'compiled', { ...umbrella, 'apps/a/demo/demo.ex': bug });
+testVerdict('an application that the umbrella leaves out', 'compiled', {
   ...umbrella,
   'mix.exs': mix('apps_path: "apps", apps: if(Mix.env() == :prod, do: [:b], else: [:a, :b])'),
   'apps/a/lib/demo.ex': bug,
 });
 
-says('a module defined only in dev', 'off', { 'lib/demo.ex': `if Mix.env() == :dev do\n${bug}\nend` });
-says('a module in the else branch of a dev check', 'runs', { 'lib/demo.ex': `if Mix.env() == :dev do\n:ok\nelse\n${bug}\nend` });
-says('a function defined only outside prod', 'off', {
+testVerdict('a module defined only in dev', 'off', { 'lib/demo.ex': `if Mix.env() == :dev do\n${bug}\nend` });
+testVerdict('a module in the else branch of a dev check', 'runs', { 'lib/demo.ex': `if Mix.env() == :dev do\n:ok\nelse\n${bug}\nend` });
+testVerdict('a function defined only outside prod', 'off', {
   'lib/demo.ex': module('Demo', 'unless Mix.env() == :prod do\ndef run, do: Bug.here()\nend'),
 });
-says('a module defined for staging, which may be production', 'runs', { 'lib/demo.ex': `if Mix.env() == :staging do\n${bug}\nend` });
-says('a private function called only from a test-only branch', 'off', {
+testVerdict('a module defined for staging, which may be production', 'runs', { 'lib/demo.ex': `if Mix.env() == :staging do\n${bug}\nend` });
+testVerdict('a private function called only from a test-only branch', 'off', {
   'lib/demo.ex': module('Demo', '@env Mix.env()\ndef run, do: if(@env == :test, do: go())\ndefp go, do: Bug.here()'),
 });
-says('a function without a caller', 'runs', { 'lib/demo.ex': module('Demo', 'defp go, do: Bug.here()') });
+testVerdict('a function without a caller', 'runs', { 'lib/demo.ex': module('Demo', 'defp go, do: Bug.here()') });
 
 const config = (all: string, dev = '', prod = ''): Files => ({
   'config/config.exs': `import Config\n${all}\nimport_config "#{config_env()}.exs"`,
@@ -89,51 +96,75 @@ const config = (all: string, dev = '', prod = ''): Files => ({
   'config/prod.exs': `import Config\n${prod}`,
 });
 const [on, off] = ['config :shop, demo: true', 'config :shop, demo: false'];
-const when = (condition: string): Files => ({ 'lib/demo.ex': module('Demo', `def run, do: if(${condition}, do: Bug.here())`) });
+const bugUnderCondition = (condition: string): Files => ({
+  'lib/demo.ex': module('Demo', `def run, do: if(${condition}, do: Bug.here())`),
+});
 const flag = 'Application.get_env(:shop, :demo)';
 
-says('a setting of development', 'off', { ...when(flag), ...config('', on) });
-says('a setting that production turns off', 'off', { ...when(flag), ...config(on, '', off) });
-says('a setting computed from the environment', 'off', { ...when(flag), ...config('config :shop, demo: config_env() == :dev') });
-says('a nested key of a dev-only setting', 'off', { ...when(`${flag}[:on]`), ...config('', 'config :shop, :demo, on: true') });
-says('the environment as a setting', 'off', { ...when(`${flag} in [:dev, :test]`), ...config('config :shop, demo: config_env()') });
-says('a setting that is on by default', 'runs', { ...when('Application.get_env(:shop, :demo, true)'), ...config('', on) });
-says('a setting that is off everywhere', 'runs', { ...when(flag), ...config(off) });
-says('a setting from the system', 'runs', { ...when(flag), ...config('', on, 'config :shop, demo: System.get_env("DEMO")') });
-says('a setting under a condition', 'runs', { ...when(flag), ...config(off, on, `if System.get_env("DEMO"), do: ${on}`) });
-says('a setting that code changes', 'runs', {
-  ...when(flag),
+testVerdict('a setting of development', 'off', { ...bugUnderCondition(flag), ...config('', on) });
+testVerdict('a setting that production turns off', 'off', { ...bugUnderCondition(flag), ...config(on, '', off) });
+testVerdict('a setting computed from the environment', 'off', {
+  ...bugUnderCondition(flag),
+  ...config('config :shop, demo: config_env() == :dev'),
+});
+testVerdict('a nested key of a dev-only setting', 'off', {
+  ...bugUnderCondition(`${flag}[:on]`),
+  ...config('', 'config :shop, :demo, on: true'),
+});
+testVerdict('the environment as a setting', 'off', {
+  ...bugUnderCondition(`${flag} in [:dev, :test]`),
+  ...config('config :shop, demo: config_env()'),
+});
+testVerdict('a setting that is on by default', 'runs', {
+  ...bugUnderCondition('Application.get_env(:shop, :demo, true)'),
+  ...config('', on),
+});
+testVerdict('a setting that is off everywhere', 'runs', { ...bugUnderCondition(flag), ...config(off) });
+testVerdict('a setting from the system', 'runs', {
+  ...bugUnderCondition(flag),
+  ...config('', on, 'config :shop, demo: System.get_env("DEMO")'),
+});
+testVerdict('a setting under a condition', 'runs', {
+  ...bugUnderCondition(flag),
+  ...config(off, on, `if System.get_env("DEMO"), do: ${on}`),
+});
+testVerdict('a setting that code changes', 'runs', {
+  ...bugUnderCondition(flag),
   ...config('', on),
   'lib/admin.ex': module('Admin', 'def enable, do: Application.put_env(:shop, :demo, true)'),
 });
 
 const server = { 'lib/demo.ex': module('Demo', 'use GenServer\ndef handle_info(:tick, _), do: Demo.Work.run()') };
 const work = { 'lib/work.ex': module('Demo.Work', 'def run, do: Bug.here()') };
-const started = (children: string, functions = ''): Files => ({
+const appWithChildren = (children: string, functions = ''): Files => ({
   ...server,
   ...work,
   ...config('', on),
   'lib/app.ex': module('App', `use Application\ndef start(_, _), do: Supervisor.start_link(${children}, [])\n${functions}`),
 });
-const inDevelopment = started(`if(${flag}, do: [Demo], else: [])`);
+const inDevelopment = appWithChildren(`if(${flag}, do: [Demo], else: [])`);
 
-says('a child that a setting of development starts', 'off', inDevelopment);
-says(
+testVerdict('a child that a setting of development starts', 'off', inDevelopment);
+testVerdict(
   'a child listed in a non-prod function clause',
   'off',
-  started('more(Mix.env())', 'defp more(:prod), do: []\ndefp more(_), do: [{Demo, []}]'),
+  appWithChildren('more(Mix.env())', 'defp more(:prod), do: []\ndefp more(_), do: [{Demo, []}]'),
 );
-says('a child listed in a function called only in dev', 'off', started(`if(${flag}, do: demos(), else: [])`, 'defp demos, do: [Demo]'));
-says('a child of a dev-only supervisor', 'off', {
-  ...started(`if(${flag}, do: [Demos], else: [])`),
+testVerdict(
+  'a child listed in a function called only in dev',
+  'off',
+  appWithChildren(`if(${flag}, do: demos(), else: [])`, 'defp demos, do: [Demo]'),
+);
+testVerdict('a child of a dev-only supervisor', 'off', {
+  ...appWithChildren(`if(${flag}, do: [Demos], else: [])`),
   'lib/demos.ex': module('Demos', 'use Supervisor\ndef init(_), do: Supervisor.init([Demo], [])'),
 });
-says('a child of production', 'runs', started(`[Demo] ++ if(${flag}, do: [Other], else: [])`));
-says('a child that is also started on demand', 'runs', {
+testVerdict('a child of production', 'runs', appWithChildren(`[Demo] ++ if(${flag}, do: [Other], else: [])`));
+testVerdict('a child that is also started on demand', 'runs', {
   ...inDevelopment,
   'lib/rooms.ex': module('Rooms', 'def open(id), do: DynamicSupervisor.start_child(Rooms, {Demo, id})'),
 });
-says('code that a request calls too', 'runs', {
+testVerdict('code that a request calls too', 'runs', {
   ...inDevelopment,
   'lib/page.ex': module('Page', 'def show(conn, _), do: Demo.Work.run()'),
 });

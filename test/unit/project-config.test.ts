@@ -20,7 +20,7 @@ const outline = (config: readonly ConfigEntry[]): readonly string[] =>
   config.map(({ app, keys, environment }) => [app, keys.join('.'), environment].filter(Boolean).join(' '));
 
 /** A value as a compact text: `?` is unknown. */
-function shown(value: Value | undefined): string {
+function formatValue(value: Value | undefined): string {
   switch (value?.kind) {
     case undefined:
       return 'none';
@@ -31,20 +31,20 @@ function shown(value: Value | undefined): string {
     case 'number':
       return String(value.value);
     case 'text':
-      return `"${value.parts.map((p) => (typeof p === 'string' ? p : `{${shown(p)}}`)).join('')}"`;
+      return `"${value.parts.map((p) => (typeof p === 'string' ? p : `{${formatValue(p)}}`)).join('')}"`;
     case 'tuple':
-      return `{${value.items.map(shown).join(', ')}}`;
+      return `{${value.items.map(formatValue).join(', ')}}`;
     case 'list':
-      return `[${[...value.items.map(shown), ...(value.open ? ['…'] : [])].join(', ')}]`;
+      return `[${[...value.items.map(formatValue), ...(value.open ? ['…'] : [])].join(', ')}]`;
     case 'map':
-      return `%{${[...value.items.map(shown), ...(value.open ? ['…'] : [])].join(', ')}}`;
+      return `%{${[...value.items.map(formatValue), ...(value.open ? ['…'] : [])].join(', ')}}`;
     case 'either':
-      return value.options.map(shown).join(' | ');
+      return value.options.map(formatValue).join(' | ');
     case 'unknown': {
       const { source, fallback } = value;
       const from =
         source?.kind === 'variable' ? `$${source.name}` : source?.kind === 'configuration' ? `${source.app}/${source.key}` : source?.kind;
-      return `?${from ?? ''}${fallback ? ` or ${shown(fallback)}` : ''}`;
+      return `?${from ?? ''}${fallback ? ` or ${formatValue(fallback)}` : ''}`;
     }
   }
 }
@@ -52,7 +52,7 @@ function shown(value: Value | undefined): string {
 /** Evaluates a config script and formats the value of its last expression. */
 function scriptValue(script: string): string {
   const file = extract('config/config.exs', dedent(script));
-  return shown(evaluate(file, file.script));
+  return formatValue(evaluate(file, file.script));
 }
 
 test('values: literals, variables and aliases are evaluated', () => {
@@ -115,8 +115,8 @@ test('values: module attributes and local functions are evaluated', () => {
   );
   const functions = file.modules[0]!.functions;
   const valueOfFunction = (name: string): Value => evaluate(file, functions.find((f) => f.name === name)!.clauses[0]!.clause.body);
-  assert.equal(shown(valueOfFunction('topologies')), '[{:base, ?}, {:extra, [{:hosts, [:a@h, :b@h]}, {:all, ?}]}]');
-  assert.equal(shown(valueOfFunction('loop')), '?');
+  assert.equal(formatValue(valueOfFunction('topologies')), '[{:base, ?}, {:extra, [{:hosts, [:a@h, :b@h]}, {:all, ?}]}]');
+  assert.equal(formatValue(valueOfFunction('loop')), '?');
   assert.equal(textOf(lookUp(valueOfFunction('base'), 'base')), undefined);
 });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { readLock } from '../../core/libraries/versions';
-import { kindOf } from '../../core/project/manifests';
+import { manifestKindOf } from '../../core/project/manifests';
 import { manifestProblemOf } from '../../core/project/problem';
 import { lostSignals } from '../../core/project/shutdown';
 import { textFileOf } from '../../core/project/text-files';
@@ -64,8 +64,8 @@ test('replica counts are read through YAML merge keys, quotes and TOML inline ta
 
 test('file names that only resemble a Dockerfile or fly.toml are not treated as one', () => {
   for (const name of ['flyway.toml', 'butterfly.toml', 'Dockerfile.dockerignore', 'dockerfile.md', 'dockerfile_test.go'])
-    assert.equal(kindOf(name), undefined, name);
-  assert.equal(kindOf('dockerfile-lint.yml'), 'yaml');
+    assert.equal(manifestKindOf(name), undefined, name);
+  assert.equal(manifestKindOf('dockerfile-lint.yml'), 'yaml');
 });
 
 test('a mix.lock rewritten by `mix format` is read', () => {

@@ -18,7 +18,7 @@ const ruleFiles = sources('core/rules').filter((file) => /^core\/rules\/[^/]+\/[
 const { transformSync }: typeof import('esbuild') = createRequire(path.resolve('package.json'))('esbuild');
 
 /** The Elixir and OTP modules in `core/libraries`, which any file may mention. Mnesia counts as a library. */
-const language = new Set(
+const standardModules = new Set(
   `Agent Application DateTime DynamicSupervisor Enum File GenServer Kernel Keyword Map NaiveDateTime Node Process Registry Supervisor System Task Time
    :calendar :crypto :dets :erlang :erpc :ets :gen_event :gen_server :gen_statem :global :httpc :net_adm :net_kernel :os :persistent_term :pg :pg2 :rand :rpc :timer`.split(
     /\s+/,
@@ -26,7 +26,7 @@ const language = new Set(
 );
 
 /** Maps a pattern for the start of a file name under core/rules to the library modules that such files may mention. */
-const about: Readonly<Record<string, string>> = {
+const allowedLibrariesByFile: Readonly<Record<string, string>> = {
   'horde-': 'Horde',
   'oban|job-': 'Oban',
   'ra[-.]': ':ra',
@@ -69,7 +69,9 @@ test("in core, a library's modules are mentioned only in core/libraries and in t
     ...parts.flatMap(({ found = [] }) => found.flatMap(({ child, use, registry }) => child ?? use ?? registry ?? [])),
   ]);
   const exported = readFileSync('core/libraries/exports.tsv', 'utf8').match(/(?<=\t)[:A-Z][\w.]*/g) ?? [];
-  const roots = [...new Set([...modules, ...exported].map((module) => module.replace(/\..*/, '')))].filter((root) => !language.has(root));
+  const roots = [...new Set([...modules, ...exported].map((module) => module.replace(/\..*/, '')))].filter(
+    (root) => !standardModules.has(root),
+  );
   for (const root of ['Horde', ':syn', 'Oban', 'Quantum', 'Phoenix', ':mnesia']) assert.ok(roots.includes(root), root);
   // Skip a bare `Cluster`, which the review uses as an ordinary word, and the platform name Fly.io.
   const naming = new RegExp(
@@ -78,11 +80,11 @@ test("in core, a library's modules are mentioned only in core/libraries and in t
   );
   const named = sources('core').flatMap((file) => {
     if (file.startsWith('core/libraries/')) return [];
-    const own = Object.entries(about).flatMap(([start, names]) =>
+    const own = Object.entries(allowedLibrariesByFile).flatMap(([start, names]) =>
       new RegExp(`^core/rules/.+/(?:${start})`).test(file) ? names.split(' ') : [],
     );
     // The edits for a race are all written for Ecto.
-    if (file.startsWith('core/cures/')) own.push('Ecto');
+    if (file.startsWith('core/race-fixes/')) own.push('Ecto');
     const found = [...new Set(logicOf(file).replaceAll('\\b', ' ').match(naming))].filter((name) => !own.includes(name.replace(/_.*/, '')));
     return found.length > 0 ? [[file.replace('core/rules/', ''), found.sort().join(' ')]] : [];
   });

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { possibleCauseRules } from '../../cli/src/drill/explaining-rules';
-import { editsOf, explain } from '../../core/lint/explain';
+import { editKindsOf, explain } from '../../core/lint/explain';
 import { proofOpening } from '../../core/lint/pages/read';
-import { shapes } from '../../core/lint/race-shapes';
+import { raceShapesByRule } from '../../core/lint/race-shapes';
 import { rules } from '../../core/rules/index';
 import { drafters } from '../../server/src/lab-files/drill-draft';
 import { provingCommands } from '../proofs/list';
@@ -13,13 +13,13 @@ import { unproven } from '../proofs/unproven';
 const proven = provingCommands();
 
 test('a lab-related rule with an edit has a proof, or a reason in unproven.ts', () => {
-  const named = new Set([...Object.values(possibleCauseRules).flat(), ...Object.keys(shapes), ...Object.keys(drafters)]);
-  const open = rules.filter((rule) => named.has(rule.id) && editsOf(rule).length > 0 && !proven.has(rule.id)).map(({ id }) => id);
+  const named = new Set([...Object.values(possibleCauseRules).flat(), ...Object.keys(raceShapesByRule), ...Object.keys(drafters)]);
+  const open = rules.filter((rule) => named.has(rule.id) && editKindsOf(rule).length > 0 && !proven.has(rule.id)).map(({ id }) => id);
   assert.deepEqual(Object.keys(unproven).sort(), open.sort(), 'Add a proof to test/proofs, or a reason to test/proofs/unproven.ts.');
 });
 
 test('a page says that its fix is proven exactly if the rule has a proof and offers an edit', () => {
   const claiming = rules.filter((rule) => explain(rule).includes(proofOpening)).map(({ id }) => id);
-  const expected = rules.filter((rule) => proven.has(rule.id) && editsOf(rule).length > 0).map(({ id }) => id);
+  const expected = rules.filter((rule) => proven.has(rule.id) && editKindsOf(rule).length > 0).map(({ id }) => id);
   assert.deepEqual(claiming, expected);
 });

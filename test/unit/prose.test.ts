@@ -5,11 +5,20 @@ import test from 'node:test';
 import { factsOf } from '../../design/decide/facts';
 import type { KindId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
-import { assessmentLabels, guaranteeLabels, outlineLabels, withoutTitles } from '../../design/decide/option-page';
+import { assessmentLabels, fallbackSectionTitles, guaranteeLabels, outlineLabels } from '../../design/decide/option-page';
 import { options } from '../../design/decide/options/index';
 import { choiceLabels, questionLabels } from '../../design/decide/question-page';
 import { type Answers, type QuestionId, questions } from '../../design/decide/questions';
-import { conditionOf, type Document, type Facts, isName, itemPrefix, Prose, type Section, tag } from '../../design/shared/prose';
+import {
+  conditionOf,
+  type Document,
+  type Facts,
+  isNamedTextLabel,
+  itemPrefix,
+  Prose,
+  placeholderPattern,
+  type Section,
+} from '../../design/shared/prose';
 import { readDocument } from '../../design/shared/read-prose';
 import { causeLabels, facts as symptomFacts, symptomLabels } from '../../doctor/symptom-page';
 import { symptoms } from '../../doctor/symptoms';
@@ -22,7 +31,10 @@ interface Vocabulary {
   readonly below?: (section: Section) => Vocabulary | undefined;
 }
 
-const namesIn = ({ fields, sections }: Section): readonly string[] => [...Object.keys(fields).filter(isName), ...sections.flatMap(namesIn)];
+const namesIn = ({ fields, sections }: Section): readonly string[] => [
+  ...Object.keys(fields).filter(isNamedTextLabel),
+  ...sections.flatMap(namesIn),
+];
 
 /** Returns the unknown labels, names and headings in a page, checking every conditional branch. */
 function mistakesIn(page: Document, { labels, facts, shared, below }: Vocabulary, section: Section = page): readonly string[] {
@@ -35,14 +47,14 @@ function mistakesIn(page: Document, { labels, facts, shared, below }: Vocabulary
     name.startsWith('if ') ? inCondition(name.slice(3)) : names.includes(name) ? [] : `${name} is neither a fact nor a named text`;
   const inText = (text = '') => [
     ...inCondition(itemPrefix.exec(text)?.[1]),
-    ...text.split(tag).flatMap((piece, index) => (index % 2 === 1 ? inTag(piece) : [])),
+    ...text.split(placeholderPattern).flatMap((piece, index) => (index % 2 === 1 ? inTag(piece) : [])),
   ];
   const at = (line: number, problems: readonly string[]) => problems.map((problem) => `${page.file}:${line}: ${problem}`);
   return [
     ...at(section.line, inCondition(conditionOf(section))),
     ...Object.entries(section.fields).flatMap(([label, [line, content]]) =>
       at(line, [
-        ...(isName(label) || labels.includes(label) ? [] : [`${label} is not one of: ${labels.join(', ')}`]),
+        ...(isNamedTextLabel(label) || labels.includes(label) ? [] : [`${label} is not one of: ${labels.join(', ')}`]),
         ...(label in facts ? [`${label} is a fact already`] : []),
         ...[content].flat(2).flatMap((text) => inText(text)),
       ]),
@@ -62,17 +74,17 @@ const pagesIn = (folder: string): readonly Document[] =>
 const idOf = ({ file }: Document): string => file.replace(/^.*\/|\.md$/g, '');
 
 const kindIds = Object.keys(kinds) as KindId[];
-const ofUse: Vocabulary = {
+const useVocabulary: Vocabulary = {
   labels: [...guaranteeLabels, ...assessmentLabels],
   facts: { ...factsOf({}, {}), ...Object.fromEntries(kindIds.map((kind) => [kind, false])) },
   shared: sharedTexts,
-  below: (section) => (conditionOf(section) === undefined ? undefined : ofUse),
+  below: (section) => (conditionOf(section) === undefined ? undefined : useVocabulary),
 };
-const ofOutline: Vocabulary = { labels: outlineLabels, facts: factsOf({}, {}), shared: sharedTexts };
-const ofOption: Vocabulary = {
-  ...ofUse,
-  labels: [...outlineLabels, ...ofUse.labels],
-  below: (section) => (Object.values(withoutTitles).includes(section.title) ? ofOutline : ofUse.below?.(section)),
+const outlineVocabulary: Vocabulary = { labels: outlineLabels, facts: factsOf({}, {}), shared: sharedTexts };
+const optionVocabulary: Vocabulary = {
+  ...useVocabulary,
+  labels: [...outlineLabels, ...useVocabulary.labels],
+  below: (section) => (Object.values(fallbackSectionTitles).includes(section.title) ? outlineVocabulary : useVocabulary.below?.(section)),
 };
 
 test('every page of a symptom is in the catalogue, and uses only known labels and names', () => {
@@ -90,17 +102,17 @@ test('every page of an option is listed, and uses only known labels and names', 
   const pages = pagesIn('design/decide/options');
   assert.deepEqual(pages.map(idOf).sort(), Object.keys(options).sort());
   assert.deepEqual(
-    pages.flatMap((page) => mistakesIn(page, ofOption)),
+    pages.flatMap((page) => mistakesIn(page, optionVocabulary)),
     [],
   );
-  assert.deepEqual(mistakesIn(sharedTexts, { ...ofUse, labels: [], facts: { ...ofUse.facts, refused: '' } }), []);
+  assert.deepEqual(mistakesIn(sharedTexts, { ...useVocabulary, labels: [], facts: { ...useVocabulary.facts, refused: '' } }), []);
 });
 
 test('every page of a kind is that of a listed kind, and uses only known labels and names', () => {
   const pages = pagesIn('design/decide/kinds');
   for (const page of pages) assert.equal(kinds[idOf(page) as KindId]?.text, page.title, page.file);
   assert.deepEqual(
-    pages.flatMap((page) => mistakesIn(page, { ...ofOutline, labels: [], below: () => ofOutline })),
+    pages.flatMap((page) => mistakesIn(page, { ...outlineVocabulary, labels: [], below: () => outlineVocabulary })),
     [],
   );
 });
@@ -185,7 +197,7 @@ test('an error in a prose template gives its file and line', () => {
   assert.throws(() => prose.pairs('Failures'), /page\.md:5: .* needs a nested item/);
   const page = read('**Reads:** {{modul}}', '## If cash', '**Read:** {{if it}}x{{end}}', '## For a cache');
   assert.deepEqual(
-    mistakesIn(page, ofOption).map((mistake) => mistake.replace(/: CAP.*/, '')),
+    mistakesIn(page, optionVocabulary).map((mistake) => mistake.replace(/: CAP.*/, '')),
     [
       'page.md:3: modul is neither a fact nor a named text',
       'page.md:5: cash is not a fact that is true or false',

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { decidesForNodes } from '../../core/analysis/nodes/counted-nodes';
-import { comparisonOf, halfBased, isMajorityAfter, namedQuorumsIn, quorumComparisonsIn } from '../../core/analysis/nodes/quorum';
+import { isNodeQuorum } from '../../core/analysis/nodes/counted-nodes';
+import { comparisonOf, halfThresholdOf, isMajorityAfter, namedQuorumsIn, quorumComparisonsIn } from '../../core/analysis/nodes/quorum';
 import { createExtractor } from '../../core/elixir/extract';
 import { textOf } from '../../core/elixir/facts';
 import { claimsIn } from '../../core/rules/quorum/analysis/claims';
 import { pickOf } from '../../core/rules/quorum/analysis/election';
-import { reasonOf } from '../../core/rules/quorum/analysis/takeovers';
+import { takeoverReasonOf } from '../../core/rules/quorum/analysis/takeovers';
 
 const extract = await createExtractor();
 
@@ -54,8 +54,8 @@ const halves = [
   'votes < div(n, 2)',
   'votes >= div(5, 2)',
 ];
-const larger = ['votes > div(n, 2) + 1', 'votes >= div(n, 2) + 2', 'votes > ceil(n / 2)'];
-const none = [
+const overMajorityConditions = ['votes > div(n, 2) + 1', 'votes >= div(n, 2) + 2', 'votes > ceil(n / 2)'];
+const nonQuorumConditions = [
   'votes > n',
   'votes > n / 3',
   'votes >= div(2 * n, 3) + 1',
@@ -74,11 +74,11 @@ test('a threshold of half is recognised in each spelling', () => {
 });
 
 test('a threshold above a majority is recognised', () => {
-  for (const condition of larger) assert.equal(needsOf(condition), 'over', condition);
+  for (const condition of overMajorityConditions) assert.equal(needsOf(condition), 'over', condition);
 });
 
 test('other fractions and sums are not quorum comparisons', () => {
-  for (const condition of none) assert.equal(needsOf(condition), undefined, condition);
+  for (const condition of nonQuorumConditions) assert.equal(needsOf(condition), undefined, condition);
 });
 
 test('`length(others) + 1` may be read as the cluster size', () => {
@@ -144,14 +144,14 @@ test('quorum values are recognised by the name of their attribute, function or k
       ['quorum_size', 'half'],
     ],
   );
-  assert.equal(halfBased(file, file.script), undefined);
+  assert.equal(halfThresholdOf(file, file.script), undefined);
 });
 
 test('variable names distinguish a node quorum from a half-full buffer', () => {
   const decides = (condition: string) => {
     const file = moduleWith(`def f(a, b), do: ${condition}`);
     const [comparison] = quorumComparisonsIn(file);
-    return comparison && decidesForNodes(file, comparison);
+    return comparison && isNodeQuorum(file, comparison);
   };
   assert.equal(decides('length(a.votes) >= length(b) / 2'), true);
   assert.equal(decides('length(a.alive_nodes) >= b.cluster_size / 2'), true);
@@ -163,7 +163,7 @@ test('variable names distinguish a node quorum from a half-full buffer', () => {
 function reasons(body: string): readonly string[] {
   const file = moduleWith(body);
   return claimsIn(file).map((claim) => {
-    const reason = reasonOf(file, claim);
+    const reason = takeoverReasonOf(file, claim);
     return reason ? textOf(file, reason.range) : 'none';
   });
 }

@@ -4,14 +4,14 @@ import path from 'node:path';
 import test from 'node:test';
 import { findingsFrom } from '../../cli/src/lab/findings';
 import { openWorkspace } from '../../cli/src/lint/open-workspace';
-import { baselineOfFlags, withoutKnown, writeBaseline } from '../../cli/src/output/baseline';
+import { baselineOfFlags, withoutKnownFindings, writeBaseline } from '../../cli/src/output/baseline';
 import { findingsOf } from '../../cli/src/output/report';
 import { occurrencesOf, type RaceFinding } from '../../cli/src/race/findings';
-import { foldOf } from '../../cli/src/race/fold';
-import { openWarnings } from '../../cli/src/race/warnings';
+import { createFindingMerger } from '../../cli/src/race/fold';
+import { openLintWarnings } from '../../cli/src/race/warnings';
 import type { Run, Side, Step } from '../../lab/history/race';
 import { conflictsOf } from '../../lab/race/conflicts';
-import { inOrder } from '../../lab/race/from-tests/order';
+import { sortByPriority } from '../../lab/race/from-tests/order';
 import type { Pair } from '../../lab/race/from-tests/pairs';
 import type { CallEvent } from '../../lab/race/from-tests/recording';
 import type { RaceFailure, RaceReport } from '../../lab/race/result';
@@ -99,7 +99,7 @@ function failure(name: string, more: Partial<RaceFailure> = {}): RaceFailure {
 
 const host = (cwd: string) => ({ cwd, note: assert.fail });
 
-async function reported(root: string, failures: readonly RaceFailure[]) {
+async function findingsForFailures(root: string, failures: readonly RaceFailure[]) {
   const race = { root, results: failures.map((each) => ({ failures: [each] })) } as unknown as RaceReport;
   const all = await findingsFrom(
     { root, occurrences: occurrencesOf(race) },
@@ -107,7 +107,7 @@ async function reported(root: string, failures: readonly RaceFailure[]) {
     { levels: new Map() },
     root,
   );
-  return { all, fold: await foldOf(race, openWarnings(undefined, host(root)), root) };
+  return { all, fold: await createFindingMerger(race, openLintWarnings(undefined, host(root)), root) };
 }
 
 const messagesOf = (findings: Parameters<typeof findingsOf>[0]) => findingsOf(findings).map(({ finding }) => finding.message);
@@ -116,7 +116,7 @@ const root = writeProject(files);
 
 test('callers that only pass a stale row on merge into one finding, and those that use it keep their own', async () => {
   const names = ['deliver', 'cook', 'adjust', 'double', 'refill', 'sell', 'give'];
-  const { all, fold } = await reported(
+  const { all, fold } = await findingsForFailures(
     root,
     names.map((name) => failure(name)),
   );
@@ -139,11 +139,15 @@ test('callers that only pass a stale row on merge into one finding, and those th
 test('a merged finding is shown at its most severe location, and a suppression or baseline covers only its own location', async () => {
   const comment = '# netsplit:disable-for-this-line race-not-serializable -- one cook';
   const commented = writeProject({ ...files, 'lib/orders.ex': files['lib/orders.ex'].replace('# cook', comment) });
-  const { all, fold } = await reported(commented, [failure('deliver'), failure('cook'), failure('adjust', { severity: 'info' })]);
+  const { all, fold } = await findingsForFailures(commented, [
+    failure('deliver'),
+    failure('cook'),
+    failure('adjust', { severity: 'info' }),
+  ]);
   assert.deepEqual(messagesOf(fold(all)), [`deliver. Also in 1 more place, all through ${at('adjust')}.`]);
-  const known = (await reported(commented, [failure('deliver')])).all;
+  const known = (await findingsForFailures(commented, [failure('deliver')])).all;
   writeBaseline('baseline.json', commented, known, 'race');
-  const compared = withoutKnown(
+  const compared = withoutKnownFindings(
     all,
     new Map(),
     baselineOfFlags({ baseline: path.join(commented, 'baseline.json'), ignoresBaseline: false }, commented)!,
@@ -161,12 +165,12 @@ test('a race failure confirms only the `check` finding whose write both calls ma
     { ...lost, rule: 'race-nodes-differ' },
     { ...lost, rule: 'race-ordering-tie', severity: 'info' },
   ] as const;
-  const { all, fold } = await reported(root, [lost, ...others]);
+  const { all, fold } = await findingsForFailures(root, [lost, ...others]);
   assert.deepEqual(
     messagesOf(fold(all)).filter((message) => message.includes('confirms')),
     [`pay. This confirms \`repo-read-modify-write\` at ${at('book')}.`],
   );
-  assert.ok((await openWarnings(undefined, host(root)).functionsIn(root)).includes('Shop.Orders.pay'));
+  assert.ok((await openLintWarnings(undefined, host(root)).functionsIn(root)).includes('Shop.Orders.pay'));
 });
 
 test('two writes conflict only if each call read without a lock before the other committed', () => {
@@ -213,7 +217,7 @@ test('functions that `check` warns about are raced first, then those that change
     'public.konten': columnsOf({ id: 'bigint', name: 'text', owner_id: 'bigint', stand: 'numeric' }),
     'public.zeilen': columnsOf({ wert: 'integer' }),
   };
-  const ordered = await inOrder(
+  const ordered = await sortByPriority(
     pairs.map(({ key }) => ({ id: key, ...(key === 'crashed' && { crashes: 'only' }) }) as Scenario),
     {
       pairs,
@@ -231,7 +235,7 @@ test('functions that `check` warns about are raced first, then those that change
 test('an error in which an amount differs is listed first, and the other findings keep their order', async () => {
   const amount = { differsInAmount: true } as const;
   const failures = [failure('cook'), failure('take', amount), failure('pay', { ...amount, severity: 'info' }), failure('deliver')];
-  const { all } = await reported(writeProject(files), failures);
+  const { all } = await findingsForFailures(writeProject(files), failures);
   assert.deepEqual(
     findingsOf(all).map(({ finding }) => finding.message),
     ['take.', 'deliver.', 'cook.', 'pay.'],

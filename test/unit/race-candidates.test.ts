@@ -4,11 +4,11 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'node:test';
-import { openEdited } from '../../cli/src/race/candidates';
-import { remedyFor, reviseRemedy } from '../../cli/src/race/remedy';
-import { suggestedAt } from '../../core/cures/suggested';
+import { openEditedProject } from '../../cli/src/race/candidates';
+import { adviceForFailure, reviseAdvice } from '../../cli/src/race/failure-advice';
+import { lintCandidatesAt } from '../../core/race-fixes/suggested';
 import type { RaceFailure } from '../../lab/race/result';
-import { candidatesIn, type Race, staged } from '../support/cures';
+import { buildRaceFixture, candidatesIn, type Race } from '../support/race-fixes';
 
 const counter = `defmodule Counts do
   def start, do: :ets.new(:counts, [:named_table, :public])
@@ -28,9 +28,9 @@ test("a rule's edit becomes a candidate, also in a symlinked file", async (t) =>
   writeFileSync(path.join(root, 'mix.exs'), 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n');
   writeFileSync(path.join(root, 'common/counts.ex'), counter);
   symlinkSync('../common/counts.ex', path.join(root, 'lib/counts.ex'));
-  const opened = (await openEdited(root, new Map(), false, ['lib/counts.ex'])) ?? assert.fail('no project');
+  const opened = (await openEditedProject(root, new Map(), false, ['lib/counts.ex'])) ?? assert.fail('no project');
   const { linted, context } = await opened.lint('lib/counts.ex');
-  const file = suggestedAt(linted, [5, 6], context)[0]?.files[0];
+  const file = lintCandidatesAt(linted, [5, 6], context)[0]?.files[0];
   assert.equal(file?.path, 'lib/counts.ex');
   assert.match(file.after, /update_counter/);
 });
@@ -51,9 +51,9 @@ test("a failure's advice omits candidates that the lab rejected", () => {
   };
   const built = candidatesIn(race);
   const remedies = [0, 1, 2].map((count) => {
-    const failure = { rule: 'race-not-serializable', evidence: staged(race).failures[0] } as unknown as RaceFailure;
-    reviseRemedy([failure], built, { status: 'unproven', tried: built.slice(0, count).map(({ title }) => ({ title, reason: '' })) });
-    return remedyFor(failure)?.match(/unique index|FOR UPDATE/g);
+    const failure = { rule: 'race-not-serializable', evidence: buildRaceFixture(race).failures[0] } as unknown as RaceFailure;
+    reviseAdvice([failure], built, { status: 'unproven', tried: built.slice(0, count).map(({ title }) => ({ title, reason: '' })) });
+    return adviceForFailure(failure)?.match(/unique index|FOR UPDATE/g);
   });
   assert.deepEqual(remedies, [['unique index', 'FOR UPDATE'], ['FOR UPDATE'], null]);
 });

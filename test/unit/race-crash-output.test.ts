@@ -6,7 +6,7 @@ import { coveredLines } from '../../cli/src/race/covered';
 import { jsonFailure } from '../../cli/src/race/failure';
 import { occurrencesOf } from '../../cli/src/race/findings';
 import { describeRun } from '../../cli/src/race/text';
-import { inEditor } from '../../client/webview/wording';
+import { rewordForEditor } from '../../client/webview/wording';
 import { raceFileOf } from '../../lab/race/race-file';
 import type { RaceFailure, RaceReport, ScenarioResult, ShownStep } from '../../lab/race/result';
 import type { Scenario } from '../../lab/race/scenario';
@@ -20,8 +20,8 @@ function result(scenario: Partial<Scenario>, more: Partial<ScenarioResult> = {})
   const ran = { schedules: 4, switches: 1, nodes: [2] as const, durationMs: 1 };
   return { scenario: { ...pay, ...scenario }, status: 'passed', failures: [], accepted: [], notes: [], ...ran, ...more };
 }
-const also = (crashes: number) => result({ crashes: 'also', hasEffects: true }, { crashes });
-const only = (crashes: number) => result({ crashes: 'only', hasEffects: true }, { crashes, switches: 0, nodes: [] });
+const racedAndCrashedResult = (crashes: number) => result({ crashes: 'also', hasEffects: true }, { crashes });
+const crashOnlyResult = (crashes: number) => result({ crashes: 'only', hasEffects: true }, { crashes, switches: 0, nodes: [] });
 const reportOf = (...results: ScenarioResult[]): RaceReport => ({
   root: '/',
   notes: [],
@@ -51,26 +51,28 @@ test('a crash and an interleaving of the same call are saved as separate race fi
 });
 
 test('a pass says how many crash points were tried, or why none was', () => {
-  assert.deepEqual(crashLines([also(2), only(1), also(0)]), ['Tried 3 crash points with a retry, in 2 scenarios that passed.']);
-  assert.match(crashLines([also(0)]).join(), /^Tried 0 crash points\. A call is killed only /);
-  assert.deepEqual(crashLines([also(1), result({}), result({}), result({ hasEffects: true })]), [
+  assert.deepEqual(crashLines([racedAndCrashedResult(2), crashOnlyResult(1), racedAndCrashedResult(0)]), [
+    'Tried 3 crash points with a retry, in 2 scenarios that passed.',
+  ]);
+  assert.match(crashLines([racedAndCrashedResult(0)]).join(), /^Tried 0 crash points\. A call is killed only /);
+  assert.deepEqual(crashLines([racedAndCrashedResult(1), result({}), result({}), result({ hasEffects: true })]), [
     'Tried 1 crash point with a retry, in 1 scenario that passed.',
     'Crashes were not tried in 2 scenarios, because a race file needs `version 2` for it.',
     'Crashes were not tried in 1 scenario, because of `crashes false`.',
   ]);
-  assert.equal(crashLines([also(1), result({ hasEffects: true, isOfList: true, b: call('Shop.ship(1)') })]).length, 1);
+  assert.equal(crashLines([racedAndCrashedResult(1), result({ hasEffects: true, isOfList: true, b: call('Shop.ship(1)') })]).length, 1);
   assert.deepEqual(crashLines([result({ a: { kind: 'recorded' } as never })]), ['Tried 0 crash points.']);
   const off = coveredLines([result({ hasEffects: true })], true).join('\n');
   assert.match(off, /not tried, because of --no-crashes\.\nNot covered: .*, crashes, /);
-  assert.match(inEditor(off, 'race'), /because of the setting `netsplit\.race\.noCrashes`\./);
+  assert.match(rewordForEditor(off, 'race'), /because of the setting `netsplit\.race\.noCrashes`\./);
 });
 
 test('the summary counts no schedules for a crash-only scenario, and keeps the coverage of the others', () => {
-  assert.equal(describeRun(reportOf(only(2))), '1 scenario, 2 crash points: 1 passed.');
-  assert.equal(describeRun(reportOf(also(0))), '1 scenario, 4 schedules: 1 passed.');
-  assert.equal(describeRun(reportOf(also(1), only(2))), '2 scenarios, 4 schedules, 3 crash points: 2 passed.');
-  assert.match(coveredLines([only(2)], false).join('\n'), /^Tried 2 .*\nNot covered: .*calls that overlap, a second crash/);
-  assert.match(coveredLines([only(2), also(0)], false)[0] ?? '', /up to 1 forced switch, on two nodes\.$/);
+  assert.equal(describeRun(reportOf(crashOnlyResult(2))), '1 scenario, 2 crash points: 1 passed.');
+  assert.equal(describeRun(reportOf(racedAndCrashedResult(0))), '1 scenario, 4 schedules: 1 passed.');
+  assert.equal(describeRun(reportOf(racedAndCrashedResult(1), crashOnlyResult(2))), '2 scenarios, 4 schedules, 3 crash points: 2 passed.');
+  assert.match(coveredLines([crashOnlyResult(2)], false).join('\n'), /^Tried 2 .*\nNot covered: .*calls that overlap, a second crash/);
+  assert.match(coveredLines([crashOnlyResult(2), racedAndCrashedResult(0)], false)[0] ?? '', /up to 1 forced switch, on two nodes\.$/);
 });
 
 const place = (line: number) => ({ path: 'lib/shop.ex', line });

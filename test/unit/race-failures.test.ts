@@ -5,8 +5,8 @@ import type { Answer, Frame, History, Rows, Run, Side, Step, Term } from '../../
 import { tiesOf } from '../../lab/oracles/race/harm';
 import { maskSource } from '../../lab/oracles/race/secrets';
 import { serializable } from '../../lab/oracles/race/serializable';
-import type { Failed } from '../../lab/oracles/race/verdict';
-import { isAccepted, twoSuccesses } from '../../lab/race/accepted';
+import type { FailedVerdict } from '../../lab/oracles/race/verdict';
+import { isAccepted, judgeDoubleSuccess } from '../../lab/race/accepted';
 import { causeOf, staleReadOf } from '../../lab/race/culprit';
 import { defaultLimits, Examination } from '../../lab/race/examine';
 import { describeFailure } from '../../lab/race/failure';
@@ -20,7 +20,7 @@ const ok: Answer = { value: { atom: ':ok' } };
 const error = (reason: string): Answer => ({ value: { tuple: [{ atom: ':error' }, { atom: `:${reason}` }] } });
 const table = (name: string, ...rows: Values[]): Rows => ({ [name]: rows.map((row, index) => ({ id: `${700_000_001 + index}`, ...row })) });
 
-interface Story {
+interface RaceOutcomes {
   readonly before?: Rows;
   /** The rows after running either call alone. */
   readonly alone?: Rows;
@@ -33,7 +33,7 @@ interface Story {
   readonly b?: Answer;
 }
 
-function historyOf({ before = {}, alone, serial, reversed = serial, actual, second = ok, b = ok }: Story): readonly [History, Run] {
+function historyOf({ before = {}, alone, serial, reversed = serial, actual, second = ok, b = ok }: RaceOutcomes): readonly [History, Run] {
   const run = (rows: Rows, answers: Run['answers']): Run => ({ nodes: 2, steps: [], followed: true, answers, observed: [], before, rows });
   const singly: Run[] = alone
     ? [
@@ -51,7 +51,7 @@ function historyOf({ before = {}, alone, serial, reversed = serial, actual, seco
   return [{ version: 1, startedAt: 0, nodeNames: [], keys, ignore: [], runs }, run(actual, { a: ok, b })];
 }
 
-function failureOf(story: Story): Failed {
+function failureOf(story: RaceOutcomes): FailedVerdict {
   const verdict = serializable(...historyOf(story));
   assert.ok(verdict.status === 'fail', JSON.stringify(verdict));
   return verdict;
@@ -100,7 +100,10 @@ test('consuming a user token twice is rated unclear, and consuming a backup code
   const verdictOf = (name: string) => {
     const after = table('users', { confirmed_at: '2030-01-01T00:00:00' });
     const before = { ...table('users', { confirmed_at: null }), [name]: [{ id: '700100001', user_id: '700000001', token: 't1' }] };
-    return twoSuccesses(scenarioOf(recorded('enter', '"t1"')), failureOf({ before, serial: after, actual: after, second: error('no') }));
+    return judgeDoubleSuccess(
+      scenarioOf(recorded('enter', '"t1"')),
+      failureOf({ before, serial: after, actual: after, second: error('no') }),
+    );
   };
   assert.deepEqual([verdictOf('users_tokens'), verdictOf('backup_codes')], ['unclear', 'harmful']);
 });
@@ -113,7 +116,7 @@ test('two conflicting requests that both succeed are reported, unless they are e
   assert.equal(isAccepted(scenarioOf(close, recorded('expire')), failureOf(story)), false);
   assert.equal(isAccepted(scenarioOf(close, recorded('expire')), failureOf({ ...story, serial: {}, actual: {} })), true);
   const verdictOf = (name: string, x: string, y: string) =>
-    twoSuccesses(scenarioOf(recorded(name, x), recorded(name, y)), failureOf(story));
+    judgeDoubleSuccess(scenarioOf(recorded(name, x), recorded(name, y)), failureOf(story));
   assert.equal(verdictOf('accept', '1, "ann"', '1, "bob"'), 'harmful');
   assert.equal(verdictOf('accept', '1, [request_id: "1"]', '1, [request_id: "2"]'), 'harmless');
   assert.equal(isAccepted(scenarioOf(close, preloaded), failureOf(story)), true);
@@ -129,9 +132,9 @@ test('a request that succeeds twice is harmful if it returns an amount, or both 
       ...one,
       answers: Object.fromEntries(Object.entries(one.answers).map(([side, old]) => [side, old === ok ? answer : old])),
     });
-    return twoSuccesses(
+    return judgeDoubleSuccess(
       scenarioOf(recorded('collect', args)),
-      serializable({ ...history, runs: history.runs.map(giving) }, giving(run)) as Failed,
+      serializable({ ...history, runs: history.runs.map(giving) }, giving(run)) as FailedVerdict,
     );
   };
   const row: Term = { struct: 'Shop.Prize', map: [[{ atom: ':amount' }, 50]] };
@@ -140,11 +143,11 @@ test('a request that succeeds twice is harmful if it returns an amount, or both 
 });
 
 const votes = (count: number) => table('polls', { votes: `${count}` });
-const lostVote: Story = { before: votes(0), alone: votes(1), serial: votes(2), actual: votes(1) };
+const lostVote: RaceOutcomes = { before: votes(0), alone: votes(1), serial: votes(2), actual: votes(1) };
 const done = (value: boolean) => table('chores', { done: `${value}` });
-const lostToggle: Story = { before: done(false), alone: done(true), serial: done(false), actual: done(true) };
-const extraRow: Story = { serial: table('chores', { name: 'x' }), actual: table('chores', { name: 'x' }, { name: 'x' }) };
-const overwritten: Story = {
+const lostToggle: RaceOutcomes = { before: done(false), alone: done(true), serial: done(false), actual: done(true) };
+const extraRow: RaceOutcomes = { serial: table('chores', { name: 'x' }), actual: table('chores', { name: 'x' }, { name: 'x' }) };
+const overwritten: RaceOutcomes = {
   before: table('keys', { state: 'new' }),
   serial: table('keys', { state: 'revoked' }),
   actual: table('keys', { state: 'rotating' }),
@@ -152,7 +155,7 @@ const overwritten: Story = {
 const numbers = (name: string, column: string, ...values: number[]) => table(name, ...values.map((value) => ({ [column]: `${value}` })));
 
 test("a failure's `effect` describes its most harmful difference", () => {
-  const stories: readonly (readonly [Story, string])[] = [
+  const stories: readonly (readonly [RaceOutcomes, string])[] = [
     [lostVote, 'one of two updates of `polls.votes` is lost (1 instead of 2)'],
     [extraRow, 'two `chores` rows where any serial order creates one'],
     [overwritten, '`keys.state` goes from new to rotating where any serial order leaves revoked'],
@@ -187,16 +190,16 @@ test('of several lost amounts, the one that was read first is reported', () => {
   const balances = (n: number) => Object.assign({}, ...['customers', 'loans', 'rates'].map((name) => ({ [name]: [{ balance: `${n}` }] })));
   const [history, run] = historyOf({ before: balances(90), serial: balances(70), actual: balances(80) });
   const steps = ['a SELECT loans', 'a SELECT rates'].map((text) => step(text));
-  assert.equal((serializable(history, { ...run, steps }) as Failed).lostIn, 'loans');
+  assert.equal((serializable(history, { ...run, steps }) as FailedVerdict).lostIn, 'loans');
 });
 
 /** `first` and `second` are the SQL steps of the first and second call in each serial order. */
-function severityOf(story: Story, first: readonly string[] = [], second = first, call: object = recorded('run', '700000001')) {
+function severityOf(story: RaceOutcomes, first: readonly string[] = [], second = first, call: object = recorded('run', '700000001')) {
   const [history, run] = historyOf(story);
   const stepsIn = ([x, y]: string) =>
     y ? [...first.map((text) => step(`${x} ${text}`)), ...second.map((text) => step(`${y} ${text}`))] : [];
   const failed = serializable({ ...history, runs: history.runs.map((one) => ({ ...one, steps: stepsIn(one.order ?? '') })) }, run);
-  return describeFailure('schedule', failed as Failed, scenarioOf(call), { a: 'run', b: 'run' }).severity;
+  return describeFailure('schedule', failed as FailedVerdict, scenarioOf(call), { a: 'run', b: 'run' }).severity;
 }
 
 test('a lost toggle is info, unless more differs or the user wrote the call', () => {

@@ -4,14 +4,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { distinctFailures } from '../../cli/src/race/distinct-failures';
-import { rootsFirst } from '../../cli/src/race/fix/choice';
-import { filesOf, writeEdits } from '../../cli/src/race/fix/write';
+import { rootCausesFirst } from '../../cli/src/race/fix/choice';
+import { mergeEditedFiles, writeEdits } from '../../cli/src/race/fix/write';
 import type { Answer, History, Run } from '../../lab/history/race';
 import { changeOfBehaviour } from '../../lab/race/proof/behaviour';
 import type { EditedFile, Fix } from '../../lab/race/proof/edit';
-import { type Round, withFewestEdits } from '../../lab/race/proof/fewest';
-import { hasOtherCause, joined } from '../../lab/race/proof/second-cause';
-import { isStuck, refusesNeedlessly, Sightings } from '../../lab/race/proof/sightings';
+import { type ProofRound, withFewestEdits } from '../../lab/race/proof/fewest';
+import { isStuck, ObservationLog, refusesNeedlessly } from '../../lab/race/proof/observations';
+import { combineEdits, hasOtherCause } from '../../lab/race/proof/second-cause';
 import type { RaceFailure } from '../../lab/race/result';
 import type { RunRequest, Stage } from '../../lab/race/runner';
 import type { Scenario } from '../../lab/race/scenario';
@@ -46,7 +46,7 @@ test('a value that varies between runs is not a behaviour change, but a timestam
 });
 
 test('a deadlock is distinguished from other database errors', async () => {
-  const [sightings, scenario] = [new Sightings(), { id: 'x' } as Scenario];
+  const [sightings, scenario] = [new ObservationLog(), { id: 'x' } as Scenario];
   for (const message of ['ERROR 40P01 (deadlock_detected) deadlock detected', 'ERROR 23505 (unique_violation) duplicate key']) {
     const stage = { run: async (_: RunRequest) => run({}, { raised: 'Postgrex.Error', message, stack: [] }) } as Stage;
     await sightings.watch(stage, scenario).run({} as RunRequest);
@@ -61,7 +61,7 @@ test('a deadlock is distinguished from other database errors', async () => {
 });
 
 test('an error return counts as needless only if no serial order has one', async () => {
-  const [sightings, scenario] = [new Sightings(), { id: 'x' } as Scenario];
+  const [sightings, scenario] = [new ObservationLog(), { id: 'x' } as Scenario];
   const stage = { run: async (_: RunRequest) => run({}, { value: { tuple: [{ atom: ':error' }, { atom: ':stale' }] } }) } as Stage;
   await sightings.watch(stage, scenario).run({} as RunRequest);
   assert.equal(refusesNeedlessly(sightings.of(scenario)), true);
@@ -76,7 +76,7 @@ test('a race at a line shared with other races is fixed first, unless it is betw
     return { name: `${line}${b}`, finding: { failure: { place: placeAt(line), calls: { a: 'f', b }, steps } } };
   };
   assert.deepEqual(
-    rootsFirst([finding(20, 'f', 1), finding(1, 'g'), finding(30, 'f'), finding(1, 'f')]).map(({ name }) => name),
+    rootCausesFirst([finding(20, 'f', 1), finding(1, 'g'), finding(30, 'f'), finding(1, 'f')]).map(({ name }) => name),
     ['1f', '20f', '1g', '30f'],
   );
 });
@@ -88,7 +88,7 @@ const proven = (turn: number, ...files: EditedFile[]): Fix => ({
   proof: '',
   tried: [],
 });
-const files = filesOf([
+const files = mergeEditedFiles([
   proven(1, { path: 'a.ex', before: 'a1\r\n', after: 'a2\r\n' }, { path: 'b.ex', before: 'b', after: 'b1' }),
   proven(0, { path: 'a.ex', before: 'a\r\n', after: 'a1\r\n' }, { path: '2_index.exs', before: undefined, after: 'new' }),
 ]);
@@ -96,9 +96,9 @@ const textsIn = (root: string) => Object.fromEntries(readdirSync(root).map((name
 
 test('a second round puts a possibly redundant fix last, and is kept only if it fixes as much with fewer edits', async () => {
   const cured: Fix = { status: 'cured', by: 2, proof: '', tried: [] };
-  const first: Round = { fixes: [proven(0), cured, proven(1)], overtaken: [0] };
-  const fewer: Round = { fixes: [cured, cured, proven(0)], overtaken: [] };
-  const outcome = async (...rounds: Round[]) => {
+  const first: ProofRound = { fixes: [proven(0), cured, proven(1)], overtaken: [0] };
+  const fewer: ProofRound = { fixes: [cured, cured, proven(0)], overtaken: [] };
+  const outcome = async (...rounds: ProofRound[]) => {
     const orders: string[] = [];
     const { fixes, stop } = await withFewestEdits(
       [0, 1, 2],
@@ -111,7 +111,7 @@ test('a second round puts a possibly redundant fix last, and is kept only if it 
   assert.deepEqual(await outcome(first), ['012', first.fixes, undefined]);
   assert.deepEqual(await outcome(first, fewer), ['012,201', fewer.fixes, undefined]);
   assert.deepEqual(await outcome(first, { ...fewer, stop: interrupted }), ['012,201', first.fixes, interrupted]);
-  const worse: Partial<Round>[] = [
+  const worse: Partial<ProofRound>[] = [
     { fixes: [proven(1), cured, proven(0)] },
     { fixes: [cured, { status: 'unproven', tried: [] }, proven(0)] },
     { stop: { why: 'time-budget', message: '' } },
@@ -151,7 +151,7 @@ test('a fix that uncovers a stale read of another table is combined with the fix
   const migration = { path: '1_index.exs', before: undefined, after: 'index' };
   const first = { title: 'Add an index', caveats: ['One.'], files: [{ path: 'a.ex', before: '1', after: '2' }, migration] };
   const second = { title: 'Lock the list', caveats: ['Two.'], files: [{ path: 'a.ex', before: '2', after: '3' }] };
-  assert.deepEqual(joined(first, second), {
+  assert.deepEqual(combineEdits(first, second), {
     title: 'Add an index; for the race that this uncovers, lock the list',
     caveats: ['One.', 'Two.'],
     files: [{ path: 'a.ex', before: '1', after: '3' }, migration],

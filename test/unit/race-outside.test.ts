@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { withoutCodes } from '../../lab/oracles/race/outside';
-import { type Answered, type FakeFunction, stubsSource } from '../../lab/race/from-tests/stubs';
+import { type FakeFunction, type MockResponse, stubsSource } from '../../lab/race/from-tests/stubs';
 import { withEffects } from '../../lab/race/outside';
 
 const jobs = [
@@ -32,7 +32,7 @@ test('keys and codes among arguments are masked, and amounts are not', () => {
   assert.equal(withoutCodes('"k3y-Xa9", 1250, "493817", currency: "EUR"'), '"***", 1250, "***", currency: "EUR"');
 });
 
-const rate = (answer: string | null, ...patterns: (string | null)[]): Answered => ({
+const rate = (answer: string | null, ...patterns: (string | null)[]): MockResponse => ({
   owner: 'Bank',
   function: ':rate',
   arguments: patterns,

@@ -21,7 +21,7 @@ function request(name: string, calls: string, more: Partial<CallEvent> = {}): Ca
   return { ...event, statements, statementCount: statements.length, writes: written.length, tables: written, ...more } as CallEvent;
 }
 
-async function chosen(...calls: readonly CallEvent[]): Promise<readonly string[]> {
+async function chosenFunctions(...calls: readonly CallEvent[]): Promise<readonly string[]> {
   const statements = relations.map((name, id): RecordedEvent => ({ type: 'statement', id, sql: `SELECT 1 FROM "${name}"` }));
   const names = [];
   for await (const event of (await chooseRequests(() => [...statements, ...calls], tables)).all())
@@ -31,19 +31,19 @@ async function chosen(...calls: readonly CallEvent[]): Promise<readonly string[]
 
 test('a web request is raced only if racing its single calls could not show the same bug', async () => {
   for (const calls of ['tickets | tickets!', 'view | tickets!', 'ferries! | tickets!'])
-    assert.deepEqual(await chosen(request('buy', calls)), ['buy'], calls);
+    assert.deepEqual(await chosenFunctions(request('buy', calls)), ['buy'], calls);
   for (const calls of ['tickets tickets!', 'users | tickets!', 'tickets! | tickets'])
-    assert.deepEqual(await chosen(request('buy', calls), request('register', 'users!')), [], calls);
+    assert.deepEqual(await chosenFunctions(request('buy', calls), request('register', 'users!')), [], calls);
 });
 
 test('two requests are raced if each reads what the other writes', async () => {
-  assert.deepEqual(await chosen(request('buy', 'ferries | tickets!'), request('cancel', 'tickets ferries!')), ['buy', 'cancel']);
+  assert.deepEqual(await chosenFunctions(request('buy', 'ferries | tickets!'), request('cancel', 'tickets ferries!')), ['buy', 'cancel']);
 });
 
 test('a request replaces the calls in its transaction, unless it cannot be replayed', async () => {
   const { request: _, ...call } = request('sell', 'tickets!', { enclosedBy: 'buy' });
-  assert.deepEqual(await chosen(call, request('buy', 'ferries | tickets!')), ['buy']);
-  assert.deepEqual(await chosen(call, request('buy', 'ferries | tickets!', { skipped: 'live-event' })), ['sell', 'buy']);
+  assert.deepEqual(await chosenFunctions(call, request('buy', 'ferries | tickets!')), ['buy']);
+  assert.deepEqual(await chosenFunctions(call, request('buy', 'ferries | tickets!', { skipped: 'live-event' })), ['sell', 'buy']);
 });
 
 test("a request's failure is reported at the underlying call, unless the request has its own check or read", () => {

@@ -1,13 +1,13 @@
 /** Tests the short summary of `netsplit race`, using synthetic results. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { afterYourFix, type Ending, toVerify } from '../../cli/src/lab/next-command';
+import { type NextStepContext, rerunAdvice, verifyAdvice } from '../../cli/src/lab/next-command';
 import { parseArguments } from '../../cli/src/options/arguments';
 import type { Report } from '../../cli/src/output/report';
 import { nextStep } from '../../cli/src/race/next-command';
 import { ownFlags } from '../../cli/src/race/options';
 import { formatSummary, summarise, verdictOf } from '../../cli/src/race/summary';
-import { plain } from '../../cli/src/terminal/text';
+import { noColours } from '../../cli/src/terminal/text';
 import type { RaceReport, ScenarioResult } from '../../lab/race/result';
 
 const call = { kind: 'source', text: 'Shop.pay(1)' } as const;
@@ -18,7 +18,7 @@ const result = (name: string, more: Partial<ScenarioResult> = {}): ScenarioResul
 });
 const checked = { functions: ['Shop.pay/1'], writers: { raced: 1, total: 3 } };
 
-function endingOf(args: readonly string[], more: Partial<Ending> = {}, env = {}): Ending {
+function endingOf(args: readonly string[], more: Partial<NextStepContext> = {}, env = {}): NextStepContext {
   const host = { cwd: '/shop', env, stdout: process.stdout, note: assert.fail };
   return { kind: 'race', parsed: parseArguments(args, ownFlags), host, root: '/shop', saved: [], ...more };
 }
@@ -27,7 +27,7 @@ function textOf(results: readonly ScenarioResult[], more: Partial<RaceReport> = 
   const report = { results: [], summary: {} } as unknown as Report;
   const summary = summarise({ root: '/shop', results, notes: [], checked, ...more }, report);
   return (
-    formatSummary({ ...summary, report: { ...report, conclusion: verdictOf(summary) } }, String, plain, 120) +
+    formatSummary({ ...summary, report: { ...report, conclusion: verdictOf(summary) } }, String, noColours, 120) +
     nextStep(summary, endingOf([]))
   );
 }
@@ -69,9 +69,9 @@ test('a known failure, an unchecked run and an empty run are not summarised as p
 
 test('the advised next command keeps --project, --offline and the `mix` prefix, and repeats no --call expression', () => {
   const saved = endingOf(['--from-tests', '--offline'], { saved: ['a.race.exs'], root: '/shop/app' }, { NETSPLIT_UNDER_MIX: '1' });
-  assert.equal(afterYourFix(saved), 'After your fix, run `mix netsplit race --offline --project app`.');
-  assert.equal(toVerify(saved, false), 'After your fix, run `mix netsplit verify --offline --project app`.');
-  assert.match(toVerify(endingOf(['a.race.exs', '--nodes', '1', '--fix']), true), /netsplit verify a.race.exs --nodes 1`/);
-  assert.match(toVerify(endingOf(['--from-tests']), false), /^Add `--save`, .*netsplit verify`/);
-  assert.equal(afterYourFix(endingOf(['--call', 'Shop.login("secret")'])), 'After your fix, run the same command again.');
+  assert.equal(rerunAdvice(saved), 'After your fix, run `mix netsplit race --offline --project app`.');
+  assert.equal(verifyAdvice(saved, false), 'After your fix, run `mix netsplit verify --offline --project app`.');
+  assert.match(verifyAdvice(endingOf(['a.race.exs', '--nodes', '1', '--fix']), true), /netsplit verify a.race.exs --nodes 1`/);
+  assert.match(verifyAdvice(endingOf(['--from-tests']), false), /^Add `--save`, .*netsplit verify`/);
+  assert.equal(rerunAdvice(endingOf(['--call', 'Shop.login("secret")'])), 'After your fix, run the same command again.');
 });

@@ -24,9 +24,11 @@ function review(modules: Modules) {
   return reviewProject({ project, name: 'app', findings: [], textOf: (path) => files.get(path) });
 }
 
-const own = new Set([...customKinds.map(({ id }) => id), 'global-name', 'horde-registry', 'remote-write']);
-const found = (modules: Modules): readonly string[] =>
-  review(modules).parts.flatMap(({ kind, items }) => (own.has(kind) ? items.map(({ name }) => `${kind} ${name.replaceAll('`', '')}`) : []));
+const kindsUnderTest = new Set([...customKinds.map(({ id }) => id), 'global-name', 'horde-registry', 'remote-write']);
+const componentsIn = (modules: Modules): readonly string[] =>
+  review(modules).parts.flatMap(({ kind, items }) =>
+    kindsUnderTest.has(kind) ? items.map(({ name }) => `${kind} ${name.replaceAll('`', '')}`) : [],
+  );
 
 const listener = (clauses: string) => `use GenServer\ndef init(_), do: {Phoenix.PubSub.subscribe(App.PubSub, "t"), nil}\n${clauses}`;
 const visible = '[node() | Node.list()]';
@@ -342,7 +344,7 @@ def handle_info({:put, row}, s), do: {:ets.insert(:rows, row), s}`,
 
 for (const [title, modules, ...expected] of cases)
   test(`${title} is ${expected.length > 0 ? 'listed' : 'not listed'} as custom coordination`, () =>
-    assert.deepEqual(found(modules), expected));
+    assert.deepEqual(componentsIn(modules), expected));
 
 const summaryOf = (id: string, modules: Modules): string => review(modules).answers.find((answer) => answer.id === id)?.summary ?? '';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
-import { evidenceOf } from '../../core/project/evidence';
+import { clusterEvidenceOf } from '../../core/project/evidence';
 import { documentOf } from '../../core/review/document';
 import { reviewMarkdown } from '../../core/review/markdown';
 import { reviewProject } from '../../core/review/review';
@@ -33,7 +33,7 @@ function review(children: string, more: Files = {}) {
   return reviewProject({ project: parsedProject({ texts, facts }), name: 'app', findings: [], textOf: (path) => files[path] });
 }
 
-const said = (children: string, more?: Files) => reviewMarkdown(documentOf(review(children, more)), true);
+const reviewText = (children: string, more?: Files) => reviewMarkdown(documentOf(review(children, more)), true);
 const unused = (children: string, more?: Files) =>
   review(children, more).parts.flatMap(({ items }) => items.map((item) => item.unused ?? 'used'));
 const web = (body: string): Files => ({ 'lib/page.ex': module('App.Page', `use Phoenix.LiveView\n${body}`) });
@@ -100,7 +100,7 @@ for (const [title, children, files, ...expected] of cases)
   test(`${title} counts as: ${expected.join(', ')}`, () => assert.deepEqual(unused(children, files), expected));
 
 test('an unused component is shown, but gives no rating and no consistency model', () => {
-  const text = said(`[${registry}]`);
+  const text = reviewText(`[${registry}]`);
   assert.match(text, /Not rated.*Not counted \(started, but no use found\): Horde registries\. \(`lib\/application\.ex:4`\)/s);
   assert.doesNotMatch(text, /Moderate|per side|two holders|Can register/);
 });
@@ -108,7 +108,7 @@ test('an unused component is shown, but gives no rating and no consistency model
 test('an election without callers is still rated, and has a note', () => {
   const leader = { 'lib/leader.ex': module('App.Leader', 'def leader?, do: Enum.min([node() | Node.list()]) == node()') };
   const notes = (files: Files) => review('[]', files).parts.flatMap(({ items }) => items.map(({ note }) => note));
-  assert.match(said('[]', leader), /High:/);
+  assert.match(reviewText('[]', leader), /High:/);
   assert.match(notes(leader).join(), /No other code names its module/);
   assert.doesNotMatch(notes({ ...leader, ...web('def f, do: App.Leader.leader?()') }).join(), /No other code/);
 });
@@ -121,20 +121,20 @@ test('a module mentioned in a script, or part of a package, gets no "no callers"
 });
 
 test('`:syn` groups carry no split-brain risk, but `:syn` registrations do', () => {
-  assert.doesNotMatch(said('[]', web('def f, do: :syn.join(:rooms, 1, self())')), /Moderate|One process is stopped/);
-  assert.match(said('[]', web('def f, do: :syn.register(:rooms, 1, self())')), /Moderate/);
+  assert.doesNotMatch(reviewText('[]', web('def f, do: :syn.join(:rooms, 1, self())')), /Moderate|One process is stopped/);
+  assert.match(reviewText('[]', web('def f, do: :syn.register(:rooms, 1, self())')), /Moderate/);
 });
 
 test('discovery that starts only in development is reported as not running', () => {
   assert.match(
-    said('if(Mix.env() == :dev, do: [{Cluster.Supervisor, [[]]}], else: [])'),
+    reviewText('if(Mix.env() == :dev, do: [{Cluster.Supervisor, [[]]}], else: [])'),
     /No running discovery.*only in development or tests/s,
   );
 });
 
 test('flags in remote.vm.args are not attributed to the node', () => {
-  assert.match(said('[]', { 'rel/remote.vm.args.eex': '-hidden\n' }), /by default a full mesh/);
-  assert.match(said('[]', { 'rel/vm.args.eex': '-hidden\n' }), /turns automatic meshing off/);
+  assert.match(reviewText('[]', { 'rel/remote.vm.args.eex': '-hidden\n' }), /by default a full mesh/);
+  assert.match(reviewText('[]', { 'rel/vm.args.eex': '-hidden\n' }), /turns automatic meshing off/);
 });
 
 const hex = (name: string, required = '', optional = false) =>
@@ -146,7 +146,7 @@ const locked = (dependency: string, ...entries: string[]): Files => ({
 
 test('a transitive cluster library is mentioned first, and makes the risk unknown', () => {
   const repo = { 'lib/repo.ex': module('App.Repo', 'use Ecto.Repo, adapter: Ecto.Adapters.Postgres') };
-  const text = said('[App.Repo]', { ...repo, ...locked('{:acme, "~> 1.0"}', hex('acme', 'inner'), hex('inner', 'horde')) });
+  const text = reviewText('[App.Repo]', { ...repo, ...locked('{:acme, "~> 1.0"}', hex('acme', 'inner'), hex('inner', 'horde')) });
   assert.match(text, /model\n\nUnknown for `horde` \(through `acme`\)\. Otherwise strong/);
   assert.match(text, /risk\n\nUnknown for `horde` \(through `acme`\)/);
   assert.doesNotMatch(text, /delta_crdt/);
@@ -162,7 +162,7 @@ test('optional, test-only and leftover lock entries do not count as transitive l
 test('a locked library that nothing requires is noted as possibly coming from a Git dependency', () => {
   const files = locked('{:acme, github: "a/acme"}', '  "acme": {:git, "https://example.com/acme.git", "aa", []},\n');
   assert.match(
-    said('[]', files),
+    reviewText('[]', files),
     /`mix.lock` has `horde`, which may be left over or come from Git dependencies that were not read: `acme`/,
   );
 });
@@ -173,7 +173,7 @@ test('a started registry counts as used if a dependency wraps its library', () =
 
 test('discovery that is configured but never started is shown as "not started"', () => {
   const config = { 'config/config.exs': 'import Config\nconfig :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip]]\n' };
-  assert.match(said('[]', config), /\| Discovery \| `libcluster`, not started \| No code that starts/);
+  assert.match(reviewText('[]', config), /\| Discovery \| `libcluster`, not started \| No code that starts/);
 });
 
 test('Horde without members merges nothing after a partition', () => {
@@ -229,7 +229,7 @@ test('a deployed package is an application for both the rules and the review', (
       texts: new Map(Object.entries(texts)),
       facts: [extract('mix.exs', mix('', `, package: []${options}`))],
     });
-    return [evidenceOf(project), reviewProject({ project, name: 'app', findings: [], textOf: project.textOf }).cluster.evidence];
+    return [clusterEvidenceOf(project), reviewProject({ project, name: 'app', findings: [], textOf: project.textOf }).cluster.evidence];
   };
   const image = 'FROM elixir:1.17\nRUN mix release\n';
   assert.deepEqual(evidence(''), ['package', 'package']);

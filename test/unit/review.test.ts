@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { columns } from '../../cli/src/terminal/columns';
+import { formatTable } from '../../cli/src/terminal/columns';
 import { createExtractor } from '../../core/elixir/extract';
 import { partKinds } from '../../core/libraries/kinds';
 import { splitBrainRules } from '../../core/review/answers/split-brain';
@@ -235,7 +235,7 @@ test('of two nodes, neither side has a majority', () => {
 });
 
 test('a terminal table wraps its cells, and becomes a list when narrow', () => {
-  const laidOut = (width: number) => columns(['Part', 'Side'], [['Locks\na.ex:1', 'Grants the very same lock']], width);
+  const laidOut = (width: number) => formatTable(['Part', 'Side'], [['Locks\na.ex:1', 'Grants the very same lock']], width);
   assert.deepEqual(laidOut(42).slice(2), [`${'Locks'.padEnd(26)}Grants the very`, `${'a.ex:1'.padEnd(26)}same lock`, '']);
   assert.deepEqual(laidOut(36), ['Locks', 'a.ex:1', '  Side: Grants the very same lock', '']);
 });

@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { noSources } from '../../core/analysis/sources/project-sources';
+import { emptySources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
-import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
+import { applicableRulesIn, createPrefilter } from '../../core/lint/prefilter';
 import type { Finding, Rule, Suggestion } from '../../core/lint/rule';
 import { buildProject } from '../../core/project/build';
 import { isProjectFile } from '../../core/project/manifests';
@@ -16,13 +16,13 @@ import { applyEdits } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
 import { type Rewrite, rewrites, targetsOf } from '../support/rewrites';
 import { casesOf, isElixir, nameOf } from '../support/rule-cases';
-import { offerContextOf, outcomeOfSuggestion } from '../support/suggestions';
+import { outcomeOfSuggestion, suggestionContextOf } from '../support/suggestions';
 
 const extract = await createExtractor();
 const isThorough = process.env.REWRITES === 'all';
 
 /** The minimum fraction of findings that must survive each refactoring. */
-const wanted: Record<keyof typeof rewrites, number> = {
+const minFindingShare: Record<keyof typeof rewrites, number> = {
   'the call in a private function': 0.95,
   'the call in a function of another module': 0.93,
   'the value in a module attribute': 0.97,
@@ -32,7 +32,7 @@ const wanted: Record<keyof typeof rewrites, number> = {
 };
 
 /** The minimum fraction of cases that must keep their fix, and likewise their template. */
-const wantedEdits: Partial<Record<string, number>> = {
+const minEditShare: Partial<Record<string, number>> = {
   'the call in a private function': 0.85,
   'the call in a function of another module': 0.55,
 };
@@ -45,11 +45,11 @@ function checkerOf(rule: Rule) {
   const prefilter = createPrefilter([rule]);
   return (project: Record<string, string> | undefined, checked: Record<string, string>) => {
     const texts = Object.entries({ ...project, ...checked });
-    const sources = noSources(extract).with(new Map(texts.filter(([path]) => isElixir({ path }))));
+    const sources = emptySources(extract).with(new Map(texts.filter(([path]) => isElixir({ path }))));
     const facts = buildProject({ root: '', texts: new Map(texts.filter(([path]) => isProjectFile(path))), sources });
     const results = Object.entries(checked).map(([path, text]) => {
       const source = sources.of(path, text);
-      const [file, candidates] = [source.facts(), speakingIn(facts, source, prefilter(text))];
+      const [file, candidates] = [source.facts(), applicableRulesIn(facts, source, prefilter(text))];
       const context = { rpcWrappers: [], project: facts };
       const { findings, failures } = lint(file, { rules: [rule], candidates, context, levelOf: ({ severity }) => severity, strict: true });
       assert.deepEqual([file.broken, failures], [false, []], text);
@@ -73,7 +73,7 @@ const cases = rules.flatMap((rule) => {
 for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
   test(`findings survive a refactoring with ${kind}`, (t) => {
     const isRare = cases.filter(({ targets }) => targets.some((target) => spellings[0]?.(target))).length < 100;
-    const floor = wantedEdits[kind];
+    const floor = minEditShare[kind];
     const classes = floor === undefined ? [] : ['fix', 'template'];
     const results = cases.flatMap(({ rule, example, check, targets, count, edits }, at) =>
       spellings.flatMap((rewrite, spelling) => {
@@ -85,7 +85,7 @@ for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
         const { length } = after.findings;
         const isOffered = (editClass: string): boolean =>
           after.results.some(({ path, file, findings }) => {
-            const context = { ...offerContextOf({ path, project: { ...example.project, ...texts } }, file.text), curing: [rule] };
+            const context = { ...suggestionContextOf({ path, project: { ...example.project, ...texts } }, file.text), targetFinding: [rule] };
             return editsOf(findings).some((edit) => edit.class === editClass && 'files' in outcomeOfSuggestion(edit, context));
           });
         const classesBefore = classes.filter((editClass) => edits.some((edit) => edit.class === editClass));
@@ -109,7 +109,7 @@ for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
     if (isThorough)
       for (const [what, names] of Object.entries({ lost, alarms, doubled })) for (const name of names) t.diagnostic(`${what}: ${name}`);
     assert.ok(wrong.length >= 10 && right.length >= 10, 'The rewrite applies.');
-    assert.ok(lost.length <= (1 - wanted[kind as keyof typeof wanted]) * wrong.length, `Lost:\n${lost.join('\n')}`);
+    assert.ok(lost.length <= (1 - minFindingShare[kind as keyof typeof minFindingShare]) * wrong.length, `Lost:\n${lost.join('\n')}`);
     assert.ok(alarms.length <= 0.01 * right.length, `New false alarms:\n${alarms.join('\n')}`);
     assert.ok(doubled.length <= 0.01 * wrong.length, `Reported more often:\n${doubled.join('\n')}`);
     for (const editClass of classes) {

@@ -5,11 +5,11 @@ import { createClock } from '../../design/simulate/clock';
 import { type FileStep, fromFile } from '../../design/simulate/file/format';
 import { reportOf } from '../../design/simulate/file/report';
 import { frameAt } from '../../design/simulate/links';
+import { simulationModels } from '../../design/simulate/models';
 import { randomFrom } from '../../design/simulate/random';
-import { nextRequest, scenarioNamed, tell } from '../../design/simulate/scenario-for';
+import { buildScenario, nextRequest, scenarioNamed } from '../../design/simulate/scenario-for';
 import { type Fault, nodeNames, type Scenario } from '../../design/simulate/types';
 import { judge, simulate } from '../../design/simulate/verdict';
-import { ways } from '../../design/simulate/ways';
 
 const verdictOf = (scenario: Scenario) => judge(scenario, simulate(scenario));
 const withoutDrift = (scenario: Scenario): Scenario => ({ ...scenario, steps: scenario.steps.filter((step) => step.do !== 'drift') });
@@ -45,8 +45,8 @@ test('Drift alone makes leases overlap, loses the later write, and makes a leade
     assert.match(verdictOf(scenario).text, /the clock of n\d was 2\.6 s (ahead|behind)/);
     assert.equal(verdictOf(withoutDrift(scenario)).state, 'kept', way);
   }
-  assert.equal(verdictOf(tell('ra', 'leader', 5, 'fast-clock')).state, 'kept');
-  assert.equal(verdictOf(tell('ra', 'data', 5, 'slow-clock')).state, 'kept');
+  assert.equal(verdictOf(buildScenario('ra', 'leader', 5, 'fast-clock')).state, 'kept');
+  assert.equal(verdictOf(buildScenario('ra', 'data', 5, 'slow-clock')).state, 'kept');
 });
 
 test('With correct clocks a lease passes to the next node without an overlap', () => {
@@ -124,7 +124,7 @@ function randomFaults(seed: number, database: boolean, rates: readonly [number, 
 }
 
 function randomScenario(way: string, kind: string, seed: number): Scenario {
-  const { nodes, faults, asks } = randomFaults(seed, ways[way]!.database, [50, 200]);
+  const { nodes, faults, asks } = randomFaults(seed, simulationModels[way]!.database, [50, 200]);
   let scenario: Scenario = { way, kind, nodes, seed, until: 20_000, steps: faults };
   for (const [at, node] of asks) scenario = { ...scenario, steps: [...scenario.steps, nextRequest(scenario, at, node)] };
   return scenario;
@@ -159,7 +159,7 @@ for (const [way, kind] of [
 test('The random fault schedules break each unsafe design', () => {
   for (const way of ['leader-by-visibility', 'lease-by-wall-clock', 'wall-clock-timestamps', 'raft-local-reads', 'get-and-put-counter'])
     assert.ok(
-      seeds.some((seed) => verdictOf(randomScenario(way, ways[way]!.kinds[0]!, seed)).state === 'broken'),
+      seeds.some((seed) => verdictOf(randomScenario(way, simulationModels[way]!.kinds[0]!, seed)).state === 'broken'),
       way,
     );
 });

@@ -9,7 +9,7 @@ import { nodeNames, type Step } from '../../design/simulate/types';
 type Raft = Protocol<RaftMessage, RaftDisk>;
 
 /** Wraps the Raft protocol to check its safety properties (figure 3 of the Raft paper) after every event, and collects violations. */
-function watched(options: Options = {}, onDisk = (disk: RaftDisk): RaftDisk => disk) {
+function raftWithSafetyChecks(options: Options = {}, onDisk = (disk: RaftDisk): RaftDisk => disk) {
   const breaches = new Set<string>();
   const leaders = new Map<number, number>();
   const committed: Entry[] = [];
@@ -106,7 +106,7 @@ function schedule(seed: number) {
 test('Raft is safe over 1,000 random schedules: one leader a term, no committed entry is lost, no seat is sold twice', () => {
   let accepted = 0;
   for (let seed = 1; seed <= 1000; seed++) {
-    const { protocol, breaches } = watched();
+    const { protocol, breaches } = raftWithSafetyChecks();
     const { operations, clashes } = run(protocol, schedule(seed));
     assert.deepEqual([[...breaches], clashes], [[], []], `seed ${seed}`);
     accepted += operations.filter(({ outcome }) => outcome === 'yes').length;
@@ -120,7 +120,7 @@ for (const [what, onDisk] of [
 ] as const) {
   test(`The random schedules catch a faulty Raft that ${what}`, () => {
     const found = Array.from({ length: 1000 }, (_, seed) => seed + 1).find((seed) => {
-      const { protocol, breaches } = watched({}, onDisk);
+      const { protocol, breaches } = raftWithSafetyChecks({}, onDisk);
       run(protocol, schedule(seed));
       return breaches.size > 0;
     });
@@ -135,7 +135,7 @@ function leaderAfterIsolation(seed: number, writes: boolean): string | undefined
     { at: to, do: 'heal' },
   ];
   const write: Step = { at: 11_000, do: 'put', node: 'n3', key: 'x', value: '1', text: '' };
-  const { frames } = run(watched({}).protocol, {
+  const { frames } = run(raftWithSafetyChecks({}).protocol, {
     nodes: 5,
     seed,
     until: 20_000,

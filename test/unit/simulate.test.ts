@@ -6,25 +6,27 @@ import { kinds as decidedKinds } from '../../design/decide/kinds/index';
 import type { Kind as DecidedKind } from '../../design/decide/option';
 import { clusterSvg, timelineSvg } from '../../design/simulate/draw';
 import { kinds } from '../../design/simulate/kinds';
+import { simulationModels } from '../../design/simulate/models';
 import { readScenario } from '../../design/simulate/parse';
 import { presetOf, presets as rulePresets } from '../../design/simulate/rule-presets';
-import { nextRequest, scenarioFor, scenarioNamed, scenarioOfDecision, tell } from '../../design/simulate/scenario-for';
+import { buildScenario, nextRequest, scenarioFor, scenarioNamed, scenarioOfDecision } from '../../design/simulate/scenario-for';
 import { headlineOf } from '../../design/simulate/text';
 import type { NodeName, Scenario, Step, Trace } from '../../design/simulate/types';
 import { judge, simulate } from '../../design/simulate/verdict';
-import { ways } from '../../design/simulate/ways';
 
 /** One scenario for each simulated design (`way`), and one for each kind. */
 const all: readonly Scenario[] = [
-  ...Object.entries(ways).map(
+  ...Object.entries(simulationModels).map(
     ([
       way,
       {
         kinds: [kind = ''],
       },
-    ]) => tell(way, kind),
+    ]) => buildScenario(way, kind),
   ),
-  ...Object.keys(kinds).map((kind) => tell(Object.keys(ways).find((way) => ways[way]?.kinds.includes(kind)) ?? '', kind)),
+  ...Object.keys(kinds).map((kind) =>
+    buildScenario(Object.keys(simulationModels).find((way) => simulationModels[way]?.kinds.includes(kind)) ?? '', kind),
+  ),
 ];
 
 function verdictOf(way: string, kind: string): string {
@@ -90,8 +92,8 @@ test('A failure says what happened, on which nodes and when', () => {
 });
 
 test('Every verdict names nodes from its run, and uses the guarantee as its summary only if it was kept', () => {
-  for (const [way, { kinds: ids }] of Object.entries(ways)) {
-    for (const scenario of ids.map((kind) => tell(way, kind))) {
+  for (const [way, { kinds: ids }] of Object.entries(simulationModels)) {
+    for (const scenario of ids.map((kind) => buildScenario(way, kind))) {
       const { state, summary, guarantee, text } = judge(scenario, simulate(scenario));
       assert.equal(summary === guarantee, state === 'kept', `${way} ${scenario.kind}`);
       assert.match(text, /\b(n\d|db)\b/, `${way} ${scenario.kind}`);
@@ -153,7 +155,7 @@ test('Every scenario is deterministic, reaches a verdict and round-trips through
 });
 
 test('readScenario rejects malformed input', () => {
-  const cart = tell('delta-crdt', 'cart');
+  const cart = buildScenario('delta-crdt', 'cart');
   const wrong: readonly unknown[] = [
     undefined,
     [],
@@ -178,7 +180,7 @@ test('readScenario rejects malformed input', () => {
 });
 
 test('The verdict on convergence stays open if the cut never heals', () => {
-  const { steps, ...cart } = tell('delta-crdt', 'cart');
+  const { steps, ...cart } = buildScenario('delta-crdt', 'cart');
   const scenario = { ...cart, steps: steps.filter((step) => step.do !== 'heal') };
   assert.equal(judge(scenario, simulate(scenario)).state, 'open');
 });
@@ -189,7 +191,7 @@ test('The SVG of every scenario and frame has no invalid values, and escapes tex
     for (const drawing of [timelineSvg(scenario, trace, 1000), ...trace.frames.map((frame) => clusterSvg(scenario, frame))])
       assert.doesNotMatch(drawing, /NaN|undefined|Infinity/);
   }
-  const cart = tell('delta-crdt', 'cart');
+  const cart = buildScenario('delta-crdt', 'cart');
   const hostile = { ...nextRequest(cart, 100, 'n1'), key: '<script>"', text: '</title><script>' };
   const scenario = { ...cart, steps: [hostile] };
   const trace = simulate(scenario);
@@ -199,7 +201,7 @@ test('The SVG of every scenario and frame has no invalid values, and escapes tex
 
 // The tests below check that the simulator models the behaviour of real libraries.
 
-function played(way: string, kind: string, nodes: number, steps: readonly (Step | readonly [at: number, node: NodeName])[]): Trace {
+function simulateSteps(way: string, kind: string, nodes: number, steps: readonly (Step | readonly [at: number, node: NodeName])[]): Trace {
   let scenario: Scenario = { way, kind, nodes, steps: [] };
   for (const step of steps) {
     const next = 'do' in step ? step : nextRequest(scenario, ...step);
@@ -211,7 +213,7 @@ function played(way: string, kind: string, nodes: number, steps: readonly (Step 
 const lastData = ({ frames }: Trace) => frames.at(-1)?.nodes.map(({ data }) => data);
 
 test('delta_crdt: with one-way neighbours, the first node receives no updates', () => {
-  const trace = played('one-way-neighbours', 'cart', 2, [
+  const trace = simulateSteps('one-way-neighbours', 'cart', 2, [
     [100, 'n1'],
     [100, 'n2'],
   ]);
@@ -226,19 +228,19 @@ test(':global: at the heal the process on the node that sorts last is killed; sy
     [4100, 'n3'],
     { at: 5000, do: 'heal' },
   ] as const;
-  const global = played('global', 'entity', 3, steps);
+  const global = simulateSteps('global', 'entity', 3, steps);
   assert.deepEqual([active(global, 4500), active(global, 7000)], [['n1', 'n3'], ['n1']]);
   assert.match(events(global), /n3 kills its process: n1 has room 5 too/);
-  assert.match(events(played('syn', 'entity', 3, steps)), /n1 kills its process: n3 has room 5 too/);
+  assert.match(events(simulateSteps('syn', 'entity', 3, steps)), /n1 kills its process: n3 has room 5 too/);
 });
 
 test('Distributed Erlang: after one link is cut, other nodes disconnect from a node that they can still reach', () => {
-  const trace = played('global', 'entity', 4, [{ at: 1000, do: 'cut', link: ['n1', 'n2'] }]);
+  const trace = simulateSteps('global', 'entity', 4, [{ at: 1000, do: 'cut', link: ['n1', 'n2'] }]);
   assert.match(events(trace), /n[34] disconnects n[12] too, which n[12] has lost/);
 });
 
 test('Distributed Erlang: a cut shorter than three quarters of the tick time is not noticed', () => {
-  const trace = played('leader-by-visibility', 'inventory', 2, [
+  const trace = simulateSteps('leader-by-visibility', 'inventory', 2, [
     { at: 1000, do: 'cut', link: ['n1', 'n2'] },
     [1100, 'n1'],
     { at: 1700, do: 'heal' },
@@ -249,15 +251,15 @@ test('Distributed Erlang: a cut shorter than three quarters of the tick time is 
 
 test('Horde: with a quorum the smaller side starts nothing, yet its process is not stopped', () => {
   const cut = { at: 1500, do: 'split', groups: [['n1'], ['n2', 'n3']] } as const;
-  const trace = played('horde-quorum-does-not-stop', 'entity', 3, [[600, 'n1'], cut, [4000, 'n1']]);
+  const trace = simulateSteps('horde-quorum-does-not-stop', 'entity', 3, [[600, 'n1'], cut, [4000, 'n1']]);
   assert.deepEqual(active(trace, 5000), ['n1', 'n2']);
   assert.deepEqual(answers(trace), ['yes', 'failed: {:error, :quorum_not_met}']);
-  const swallowed = played('horde-conflict-swallowed', 'entity', 3, [[600, 'n1'], cut, { at: 4000, do: 'heal' }]);
+  const swallowed = simulateSteps('horde-conflict-swallowed', 'entity', 3, [[600, 'n1'], cut, { at: 4000, do: 'heal' }]);
   assert.deepEqual(active(swallowed, 7000), ['n1', 'n2']);
 });
 
 test('Mnesia: nothing is merged after a partition; a restarted node takes over the table of the others', () => {
-  const trace = played('mnesia-without-majority', 'cart', 3, [
+  const trace = simulateSteps('mnesia-without-majority', 'cart', 3, [
     { at: 1000, do: 'split', groups: [['n1', 'n2'], ['n3']] },
     [4000, 'n1'],
     [4000, 'n3'],
@@ -281,7 +283,7 @@ test('Mnesia: nothing is merged after a partition; a restarted node takes over t
 });
 
 test('A node that crashed holds no role any more', () => {
-  const trace = played('global', 'leader', 3, [[600, 'n1'], { at: 1000, do: 'crash', node: 'n1' }, [3000, 'n2'], [4000, 'n3']]);
+  const trace = simulateSteps('global', 'leader', 3, [[600, 'n1'], { at: 1000, do: 'crash', node: 'n1' }, [3000, 'n2'], [4000, 'n3']]);
   assert.deepEqual([answers(trace), trace.clashes], [['yes', 'yes', 'no: n2 has it'], []]);
 });
 

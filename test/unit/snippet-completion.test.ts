@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { completionAt } from '../../design/code/snippet-completion';
-import { bodyFor, type Target } from '../../design/code/snippets';
+import { bodyFor, type SnippetTarget } from '../../design/code/snippets';
 import { contractOf, releases } from '../releases/contract';
 import { expand, filesOf, snippet, snippets } from '../support/snippets';
 
@@ -97,7 +97,7 @@ test('a snippet is offered only in the files where it belongs', () => {
 
 const project = { app: 'shop', dependencies: [], files: new Map() };
 
-function inserted(prefix: string, target: Target): string {
+function inserted(prefix: string, target: SnippetTarget): string {
   return expand({ ...snippet(prefix), body: [bodyFor(snippet(prefix), target)] }, 'lib/a.ex', {}, '/src/backend/');
 }
 

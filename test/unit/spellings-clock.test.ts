@@ -25,7 +25,7 @@ function findingsIn(text: string, others: readonly string[] = []) {
 }
 
 /** Returns the buggy and the fixed code. `«old¦new»` marks the suggested change; without marks, every clock reading becomes monotonic. */
-function twinsOf(code: string): { bug: string; fixed: string } {
+function bugAndFixOf(code: string): { bug: string; fixed: string } {
   const text = dedent(code);
   if (!text.includes('«'))
     return { bug: text, fixed: text.replace(/(?:System|:os|:erlang)\.(?:system|os)_time/g, 'System.monotonic_time') };
@@ -370,7 +370,7 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
 
 for (const [title, severity, code] of spellings) {
   test(`wall clock: reported, and cleared by the suggestion, for ${title}`, () => {
-    const { bug, fixed } = twinsOf(code);
+    const { bug, fixed } = bugAndFixOf(code);
     const findings = findingsIn(bug);
     assert.deepEqual(
       findings.map((finding) => finding.severity),
@@ -381,7 +381,7 @@ for (const [title, severity, code] of spellings) {
   });
 }
 
-const rightAsTheyAre: Readonly<Record<string, string>> = {
+const validWallClockUses: Readonly<Record<string, string>> = {
   'the time to the next full minute': `
     def wait(time \\\\ Time.utc_now()), do: time |> Time.add(60) |> Map.put(:second, 0) |> Time.diff(time)`,
   'a token': 'def valid?(claims), do: claims["exp"] > System.os_time(:second)',
@@ -398,7 +398,7 @@ const rightAsTheyAre: Readonly<Record<string, string>> = {
     end`,
 };
 
-for (const [title, code] of Object.entries(rightAsTheyAre)) {
+for (const [title, code] of Object.entries(validWallClockUses)) {
   test(`a necessary use of the wall clock is not reported: ${title}`, () =>
     assert.deepEqual(findingsIn(`defmodule Peers do\n${code}\nend`), []));
 }

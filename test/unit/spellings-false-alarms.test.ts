@@ -63,29 +63,37 @@ testVariations(
 );
 
 const dns = '[strategy: Cluster.Strategy.DNSPoll, config: [query: "depot.internal", node_basename: "depot"]]';
-const idle = '[strategy: Cluster.Strategy.Epmd]';
+const epmdWithoutHosts = '[strategy: Cluster.Strategy.Epmd]';
 const discovery = (code: string): Files => moduleFile('Depot.Discovery', code);
 
 testVariations('libcluster-missing-or-unknown-key', mixFile('{:libcluster, "~> 3.5"}'), {
-  'a keyword list by stage': discovery(`def topologies(stage), do: Keyword.take([«test¦prod»: ${dns}, «prod¦test»: ${idle}], [stage])`),
-  'a map by stage': discovery(`@all %{"«dev¦prod»" => [main: ${dns}], "«prod¦dev»" => [main: ${idle}]}\ndef get(stage), do: @all[stage]`),
-  'function clauses': discovery(`def topologies(«:prod¦:test»), do: [main: ${idle}]\ndef topologies(_), do: [main: ${dns}]`),
-  'a guard': discovery(`def topologies(env) when env in [:dev, «:prod¦:test»], do: [main: ${idle}]\ndef topologies(_), do: [main: ${dns}]`),
+  'a keyword list by stage': discovery(
+    `def topologies(stage), do: Keyword.take([«test¦prod»: ${dns}, «prod¦test»: ${epmdWithoutHosts}], [stage])`,
+  ),
+  'a map by stage': discovery(
+    `@all %{"«dev¦prod»" => [main: ${dns}], "«prod¦dev»" => [main: ${epmdWithoutHosts}]}\ndef get(stage), do: @all[stage]`,
+  ),
+  'function clauses': discovery(`def topologies(«:prod¦:test»), do: [main: ${epmdWithoutHosts}]\ndef topologies(_), do: [main: ${dns}]`),
+  'a guard': discovery(
+    `def topologies(env) when env in [:dev, «:prod¦:test»], do: [main: ${epmdWithoutHosts}]\ndef topologies(_), do: [main: ${dns}]`,
+  ),
   'what is left after production': discovery(
-    `def topologies do\ncase System.get_env("STAGE") do\n"«test¦production»" -> [main: ${dns}]\n_ -> [main: ${idle}]\nend\nend`,
+    `def topologies do\ncase System.get_env("STAGE") do\n"«test¦production»" -> [main: ${dns}]\n_ -> [main: ${epmdWithoutHosts}]\nend\nend`,
   ),
   'a comparison': discovery(
-    `def topologies, do: if(Application.get_env(:depot, :env) «!=¦==» :test, do: [main: ${idle}], else: [main: ${dns}])`,
+    `def topologies, do: if(Application.get_env(:depot, :env) «!=¦==» :test, do: [main: ${epmdWithoutHosts}], else: [main: ${dns}])`,
   ),
   'a helper and an attribute': discovery(
-    `@alone [main: ${idle}]\ndef pick(«:prod¦:test»), do: alone()\ndef pick(_), do: [main: ${dns}]\ndefp alone, do: @alone`,
+    `@alone [main: ${epmdWithoutHosts}]\ndef pick(«:prod¦:test»), do: alone()\ndef pick(_), do: [main: ${dns}]\ndefp alone, do: @alone`,
   ),
-  'config_env/0': { 'config/runtime.exs': `if config_env() == «:prod¦:test», do: config(:libcluster, topologies: [main: ${idle}])` },
-  'config/test.exs': { 'config/test.exs': `config :libcluster, topologies: [main: ${idle}]` },
-  'the only topology, named test': { 'config/config.exs': `config :libcluster, topologies: [test: «${idle}¦${dns}»]` },
-  'the only topology of development': { 'config/dev.exs': `config :libcluster, topologies: [main: «${idle}¦${dns}»]` },
+  'config_env/0': {
+    'config/runtime.exs': `if config_env() == «:prod¦:test», do: config(:libcluster, topologies: [main: ${epmdWithoutHosts}])`,
+  },
+  'config/test.exs': { 'config/test.exs': `config :libcluster, topologies: [main: ${epmdWithoutHosts}]` },
+  'the only topology, named test': { 'config/config.exs': `config :libcluster, topologies: [test: «${epmdWithoutHosts}¦${dns}»]` },
+  'the only topology of development': { 'config/dev.exs': `config :libcluster, topologies: [main: «${epmdWithoutHosts}¦${dns}»]` },
   'a crash at boot also breaks tests': discovery(
-    `def topologies, do: [prod: ${dns}, test: «[strategy: Cluster.Strategy.Kubernetes]¦${idle}»]`,
+    `def topologies, do: [prod: ${dns}, test: «[strategy: Cluster.Strategy.Kubernetes]¦${epmdWithoutHosts}»]`,
   ),
 });
 

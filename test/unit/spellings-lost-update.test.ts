@@ -4,7 +4,7 @@ import test from 'node:test';
 import { sourceOf } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
-import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
+import { applicableRulesIn, createPrefilter } from '../../core/lint/prefilter';
 import { rules } from '../../core/rules';
 import { applyEdits, dedent } from '../../core/text/positions';
 import { parsedProject } from '../support/project';
@@ -17,7 +17,10 @@ const server = `
     def set(key, value), do: GenServer.cast({:global, Kv}, {:put, key, value})
   end`;
 
-const updating = server.replace('def set', 'def update(key, fun), do: GenServer.call({:global, Kv}, {:update, key, fun})\n    def set');
+const serverWithUpdate = server.replace(
+  'def set',
+  'def update(key, fun), do: GenServer.call({:global, Kv}, {:update, key, fun})\n    def set',
+);
 const nebulex = 'defmodule Shop.Cache do\n  use Nebulex.Cache, otp_app: :shop, adapter: Nebulex.Adapters.Partitioned\nend';
 
 /** `bad` and `fixed` are bodies of `run(key, amount)`. The code must contain `offers` after the first edit. `other` is a second file. */
@@ -143,7 +146,7 @@ const spellings: Record<string, { bad: string; fixed: string; offers: string; ot
     offers: 'Kv.compare_and_set(key, current, current + amount)',
   },
   'a store that has an update function': {
-    other: updating,
+    other: serverWithUpdate,
     bad: 'count = Kv.get(key)\nKv.put(key, count * amount)',
     fixed: 'Kv.update(key, &(&1 * amount))',
     offers: 'Kv.update(key, fn count -> count * amount end)',
@@ -243,7 +246,7 @@ function findingsIn(text: string, other = '') {
   const context = { rpcWrappers: [], project };
   const { findings, failures } = lint(file, {
     rules: defaults,
-    candidates: speakingIn(project, sourceOf(file), prefilter(text)),
+    candidates: applicableRulesIn(project, sourceOf(file), prefilter(text)),
     context,
     levelOf: ({ severity }) => severity,
   });
@@ -380,25 +383,25 @@ test('a lost update in a test support module is info', () => {
   );
 });
 
-function offered(body: string, other?: string) {
+function suggestionsFor(body: string, other?: string) {
   const finding = findingsIn(moduleWith(body), other).find(isLostUpdate);
   assert.ok(finding);
   return finding.suggestions?.() ?? [];
 }
 
 test('a lost update on an external store gets no suggestion without a cluster or an atomic function', () => {
-  assert.deepEqual(offered(bump, redis), []);
+  assert.deepEqual(suggestionsFor(bump, redis), []);
 });
 
 test('the suggested lock id includes the whole key, and no lock is suggested for an asynchronous write', () => {
-  const lock = offered('Store.put(key, amount, Store.get(key, amount) + 1)').at(-1);
+  const lock = suggestionsFor('Store.put(key, amount, Store.get(key, amount) + 1)').at(-1);
   assert.match(lock?.edits[0]?.newText ?? '', /\{\{Store, key, amount\}, self\(\)\}/);
   const later = server.replace(/def put.*/, 'def put(key, value), do: Task.start(fn -> GenServer.call(Kv, {:put, key, value}) end)');
-  assert.ok(offered('Kv.put(key, Kv.get(key) + amount)', later).every(({ title }) => !title.includes(':global.trans')));
+  assert.ok(suggestionsFor('Kv.put(key, Kv.get(key) + amount)', later).every(({ title }) => !title.includes(':global.trans')));
 });
 
 test('the lock around a cast waits until the server has handled it', () => {
-  const lock = offered('Kv.set(key, Kv.get(key) + amount)', server).find((each) => each.class === 'lab');
+  const lock = suggestionsFor('Kv.set(key, Kv.get(key) + amount)', server).find((each) => each.class === 'lab');
   assert.match(lock?.edits[0]?.newText ?? '', /_ = Kv\.get\(key\)/);
 });
 
@@ -407,7 +410,7 @@ test('a lost update in the steps of a with gets INCRBY', () => {
   const sum = 'used = String.to_integer(raw || "0") + amount';
   const set = 'Redix.command(:r, ["SET", key, used])';
   for (const body of [`${get}, ${sum}, {:ok, _} <- ${set}, do: {:ok, used}`, `${get} do\n  ${sum}\n  ${set}\nend`]) {
-    assert.equal(offered(body)[0]?.title, 'Use INCRBY');
+    assert.equal(suggestionsFor(body)[0]?.title, 'Use INCRBY');
   }
 });
 

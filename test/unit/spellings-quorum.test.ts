@@ -401,7 +401,7 @@ test('the fix of a quorum keeps the `+ 1` that counts the local node', () => {
 });
 
 /** Applies the first suggestion to a GenServer with this initial state and these clauses. Returns the text and the rules still reported. */
-function cured(initial: string, clauses: string): { readonly text: string; readonly left: readonly string[] } {
+function applyFirstSuggestion(initial: string, clauses: string): { readonly text: string; readonly left: readonly string[] } {
   const before = moduleOf(`use GenServer\ndef init(first), do: {:ok, ${initial}}\n${dedent(clauses)}`, '');
   const [finding] = findingsIn(before);
   const text = (finding && resultsOfSuggestions(finding, {}, before)[0]?.files[path]) ?? assert.fail(before);
@@ -441,7 +441,7 @@ for (const [what, initial, clauses, opposite] of [
   ],
 ] as const) {
   test(`the election suggestion adds a step-down that resets ${what}`, () => {
-    const { text, left } = cured(initial, clauses);
+    const { text, left } = applyFirstSuggestion(initial, clauses);
     assert.ok(text.slice(text.indexOf('def handle_info(:check_leader')).includes(opposite), text);
     assert.deepEqual(left, []);
   });
@@ -449,12 +449,15 @@ for (const [what, initial, clauses, opposite] of [
 
 test('the election suggestion guards every takeover in the module', () => {
   const promote = '{:noreply, %{s | role: :leader}}';
-  const { text } = cured('%{role: :follower}', `${onLoss('s', promote)}\ndef handle_info({:nodedown, _}, s), do: ${promote}`);
+  const { text } = applyFirstSuggestion(
+    '%{role: :follower}',
+    `${onLoss('s', promote)}\ndef handle_info({:nodedown, _}, s), do: ${promote}`,
+  );
   assert.equal(text.match(/if elected_node\(\) == node\(\) do/g)?.length, 2, text);
 });
 
 test('if a takeover starts work, leader-never-steps-down remains after the suggestion', () => {
-  const { left } = cured('%{role: :follower}', onLoss('s', 'Jobs.start()\n{:noreply, %{s | role: :leader}}'));
+  const { left } = applyFirstSuggestion('%{role: :follower}', onLoss('s', 'Jobs.start()\n{:noreply, %{s | role: :leader}}'));
   assert.deepEqual(left, ['leader-never-steps-down']);
 });
 
@@ -462,7 +465,7 @@ const beat = 'def handle_info(:beat, s) do\nProcess.send_after(self(), :beat, 10
 const startsBeating = 'Logger.warning("taking over")\nsend(self(), :beat)\n{:noreply, %{s | role: :leader}}';
 
 test("the suggested step-down stops the leader's timer and resumes waiting for a leader", () => {
-  const { text, left } = cured(
+  const { text, left } = applyFirstSuggestion(
     '%{role: :follower, timer: Process.send_after(self(), :leader_timeout, 900)}',
     `def handle_info(:leader_timeout, s) do\n${startsBeating}\nend\n${beat}`,
   );
@@ -482,7 +485,7 @@ for (const [what, clauses] of [
   ['one server for each shard', `${takesOver}\ndef start_link(shard), do: GenServer.start_link(__MODULE__, nil, name: via(shard))`],
 ] as const) {
   test(`${what} gets only the quorum guard`, () => {
-    const { text, left } = cured('%{role: :follower, term: 0}', clauses);
+    const { text, left } = applyFirstSuggestion('%{role: :follower, term: 0}', clauses);
     assert.match(text, /if quorum\?\(\) do/);
     assert.deepEqual(left, ['leader-never-steps-down']);
   });
@@ -504,7 +507,7 @@ test('a role updated only by node events gets a periodic check, unless that woul
     ${effect}
     {:noreply, %{state | leader?: node() == Enum.min([node() | Node.list()])}}
   end`;
-  const { text, left } = cured('%{leader?: false}', onEvent('Logger.info("#{peer} came or went")'));
+  const { text, left } = applyFirstSuggestion('%{leader?: false}', onEvent('Logger.info("#{peer} came or went")'));
   assert.match(text, /:check_leader, 500\)\s+\{:noreply, %\{state \| leader\?: .* and quorum\?\(\)/);
   assert.deepEqual(left, []);
   assert.deepEqual(titlesFor(moduleOf(`use GenServer\ndef init(s), do: {:ok, s}\n${onEvent('Jobs.rebalance()')}`, '')), []);

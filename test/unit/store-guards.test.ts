@@ -8,7 +8,7 @@ import { rules } from '../../core/rules';
 import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
-const racing = rules.filter(({ id }) => /read-modify-write|check-then|get-then-put/.test(id));
+const raceRules = rules.filter(({ id }) => /read-modify-write|check-then|get-then-put/.test(id));
 
 const account = 'defmodule Account do\n  use Ecto.Schema\n  schema "accounts" do\n    belongs_to :owner, Owner\n  end\nend';
 
@@ -16,7 +16,7 @@ const account = 'defmodule Account do\n  use Ecto.Schema\n  schema "accounts" do
 function verdictOn(code: string): string {
   const file = extract('lib/shop.ex', `defmodule Shop do\n  import Ecto.Query\n  import Ecto.Changeset\n${code}\nend\n${account}`);
   const context = { rpcWrappers: [], project: parsedProject({ facts: [file] }) };
-  const { findings, settled, failures } = lint(file, { rules: racing, context, levelOf: ({ severity }) => severity });
+  const { findings, settled, failures } = lint(file, { rules: raceRules, context, levelOf: ({ severity }) => severity });
   assert.deepEqual(failures, []);
   return [
     ...findings.map(() => 'reported'),

@@ -10,24 +10,25 @@ import { freshName } from '../../core/lint/edits/names';
 import { insertBefore, removeStatement } from '../../core/lint/edits/statements';
 import { correctedExampleOf } from '../../core/lint/explain';
 import { pageOf } from '../../core/lint/pages/index';
-import { offerOf, tabStop } from '../../core/lint/suggestion';
+import { prepareSuggestion, tabStop } from '../../core/lint/suggestion';
 import { rules } from '../../core/rules';
 import { applyEdits, dedent, type TextEdit } from '../../core/text/positions';
-import { offerContextOf } from '../support/suggestions';
+import { suggestionContextOf } from '../support/suggestions';
 
 const extract = await createExtractor();
 
 type Build = (file: FileFacts, call: Call) => TextEdit | undefined;
 
 /** Builds an edit at the `Store.get` call. Returns the prepared suggestion, or undefined if it is rejected. */
-function offered(text: string, build: Build, width = 98) {
+function suggestionFor(text: string, build: Build, width = 98) {
   const file = extract('lib/a.ex', text);
   const edit = build(file, callsTo(file, ['Store.get'])[0]!);
-  const offer = edit && offerOf({ title: 'Edit', class: 'fix', edits: [edit] }, { ...offerContextOf({ path: file.path }, text), width });
-  return offer && 'edits' in offer ? offer : undefined;
+  const suggestionResult =
+    edit && prepareSuggestion({ title: 'Edit', class: 'fix', edits: [edit] }, { ...suggestionContextOf({ path: file.path }, text), width });
+  return suggestionResult && 'edits' in suggestionResult ? suggestionResult : undefined;
 }
 
-const edited = (text: string, build: Build, width?: number) => applyEdits(text, offered(text, build, width)?.edits ?? []);
+const edited = (text: string, build: Build, width?: number) => applyEdits(text, suggestionFor(text, build, width)?.edits ?? []);
 
 const inCase: Build = (file, call) =>
   replaceCode(
@@ -76,7 +77,7 @@ test('a string over several lines keeps its content when its code is indented', 
 test("tab stops move with their code when a line is wrapped at the project's line length", () => {
   const text = 'def b(key) do\n  Store.get(key)\nend\n';
   const build: Build = (file, call) => replaceCode(file, call.range, `Store.get(key, ${tabStop('5_000')}, ${tabStop(':majority')})`);
-  const [edit] = offered(text, build, 30)?.edits ?? [];
+  const [edit] = suggestionFor(text, build, 30)?.edits ?? [];
   assert.equal(edit?.newText, '  Store.get(\n    key,\n    5_000,\n    :majority\n  )\n');
   assert.deepEqual(
     edit.tabStops?.map(({ start, end }) => edit.newText.slice(start, end)),
@@ -88,7 +89,7 @@ test('an edit that leaves a syntax error, or changes nothing, is not offered', (
   const text = 'def b(key), do: Store.get(key)\n';
   for (const code of ['Store.get(key', 'Store.get(key)']) {
     assert.equal(
-      offered(text, (file, call) => replaceCode(file, call.range, code)),
+      suggestionFor(text, (file, call) => replaceCode(file, call.range, code)),
       undefined,
     );
   }
@@ -109,5 +110,5 @@ test('statements are inserted and removed within their clause', () => {
   const longer = edited(text, (file, call) => insertBefore(file, call, 'check!(key)'));
   assert.equal(longer, 'case key do\n  nil ->\n    :none\n\n  _ ->\n    check!(key)\n    {:ok, Store.get(key)}\nend');
   assert.equal(edited('def b do\n  Store.get(1)\n\n  :ok\nend\n', removeStatement), 'def b do\n  :ok\nend\n');
-  assert.equal(offered('def b do\n  Store.get(1)\nend\n', removeStatement), undefined);
+  assert.equal(suggestionFor('def b do\n  Store.get(1)\nend\n', removeStatement), undefined);
 });

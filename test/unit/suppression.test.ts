@@ -29,7 +29,7 @@ function lintText(text: string, options: Options = {}) {
 }
 
 /** Asserts that the findings are exactly those marked with carets and rule ids in the text. */
-function found(written: string, options: Options = { off: [suppressionWithoutReason] }): void {
+function assertMarkedFindings(written: string, options: Options = { off: [suppressionWithoutReason] }): void {
   const text = dedent(written);
   const expected = marksIn(text).map(({ range, label }) => [label, text.slice(range.start, range.end), range.start]);
   const actual = lintText(text, options).findings.map((finding) => [
@@ -48,7 +48,7 @@ function fixed(text: string): string {
 }
 
 test('disable-for-next-line skips blank lines and comments', () => {
-  found(`
+  assertMarkedFindings(`
     # netsplit:disable-for-next-line wait-forever -- r
 
       # a comment
@@ -58,7 +58,7 @@ test('disable-for-next-line skips blank lines and comments', () => {
 });
 
 test('comments to disable the next line can be stacked', () => {
-  found(`
+  assertMarkedFindings(`
     # netsplit:disable-for-next-line wait-forever -- r
     # netsplit:disable-for-next-line send-blindly -- r
     send(:rpc.call(a), b)
@@ -68,21 +68,21 @@ test('comments to disable the next line can be stacked', () => {
 });
 
 test("disable-for-this-line applies only to the comment's line", () => {
-  found(`
+  assertMarkedFindings(`
     :rpc.call(a) # netsplit:disable-for-this-line wait-forever -- r
     :rpc.call(b)
     #^^^^^^^^ wait-forever`);
 });
 
 test('disable-for-this-file applies to the whole file, also above the comment', () => {
-  found(`
+  assertMarkedFindings(`
     :rpc.call(a)
     # netsplit:disable-for-this-file wait-forever -- r
     :rpc.call(b)`);
 });
 
 test("disable-for-lines:N applies to the comment's line and the next N lines", () => {
-  found(`
+  assertMarkedFindings(`
     :rpc.call(a)
     #^^^^^^^^ wait-forever
     :rpc.call(a) # netsplit:disable-for-lines:2 wait-forever -- r
@@ -100,7 +100,7 @@ test('a multi-line finding is suppressed at its first line', () => {
 });
 
 test('each rule in a multi-rule suppression is checked for use separately', () => {
-  found(`
+  assertMarkedFindings(`
     # netsplit:disable-for-next-line wait-forever, send-blindly,never-found -- r
     #                                                           ^^^^^^^^^^^ unused-suppression
     send(:rpc.call(a), b)`);
@@ -120,7 +120,7 @@ test('suppressed findings are returned with their reason', () => {
 });
 
 test('a directive inside a string, in mid-comment or with a stray space suppresses nothing', () => {
-  found(`
+  assertMarkedFindings(`
     """
     # netsplit:disable-for-this-file wait-forever -- r
     """
@@ -157,7 +157,7 @@ test('a suppression is reported as unused if the prefilter skipped its rule', ()
 });
 
 test('no suppression is reported as unused in a file with a syntax error', () => {
-  found(`
+  assertMarkedFindings(`
     # netsplit:disable-for-this-file wait-forever -- r
     def f( do`);
 });
@@ -177,14 +177,14 @@ test('a misspelled rule id in a suppression is reported, with a fix', () => {
 });
 
 test('unused-suppression itself can be turned off, by its own comment or another', () => {
-  found('# netsplit:disable-for-this-file never-found, unused-suppression -- r');
-  found(`
+  assertMarkedFindings('# netsplit:disable-for-this-file never-found, unused-suppression -- r');
+  assertMarkedFindings(`
     # netsplit:disable-for-this-file unused-suppression -- r
     # netsplit:disable-for-next-line never-found -- r
     a`);
 });
 
-const unreadable: readonly (readonly [what: string, comment: string, at: string, message: RegExp])[] = [
+const malformedDirectives: readonly (readonly [what: string, comment: string, at: string, message: RegExp])[] = [
   [
     'an unknown instruction',
     '# netsplit:ignore wait-forever',
@@ -206,7 +206,7 @@ const unreadable: readonly (readonly [what: string, comment: string, at: string,
   ['a module', '# netsplit:disable-for-this-file Wait.Forever', 'Wait.Forever', /is not a rule id/],
 ];
 
-for (const [what, comment, at, message] of unreadable) {
+for (const [what, comment, at, message] of malformedDirectives) {
   test(`a comment with ${what} is reported, and turns nothing off`, () => {
     const text = `${comment}\n:rpc.call(a) ${comment}\n`;
     const [first, , second] = lintText(text, { off: [suppressionWithoutReason] }).findings;
@@ -238,7 +238,7 @@ test('the unused-suppression fix removes the whole comment if all its rules are 
 });
 
 test('suppression-without-reason is reported only if the reason is missing', () => {
-  found(
+  assertMarkedFindings(
     `
     :rpc.call(a) # netsplit:disable-for-this-line wait-forever --
     #            ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ suppression-without-reason

@@ -25,7 +25,7 @@ import { parsedProject } from '../support/project';
 const primitives = libraries.flatMap(({ hovers = [] }) => hovers);
 const extract = await createExtractor();
 
-interface Taught {
+interface HoverLesson {
   readonly on: string;
   readonly text: string;
   readonly rules: readonly string[];
@@ -33,7 +33,7 @@ interface Taught {
 }
 
 /** Returns the hover lesson at the `‸` in `marked`, or undefined if there is none. `others` are further project files. */
-function taught(marked: string, others?: Readonly<Record<string, string>>): Taught | undefined {
+function lessonAtCursor(marked: string, others?: Readonly<Record<string, string>>): HoverLesson | undefined {
   const offset = marked.indexOf('‸');
   assert.ok(offset >= 0, 'no ‸ in the text');
   const file = extract('lib/example.ex', marked.replace('‸', ''));
@@ -45,9 +45,10 @@ function taught(marked: string, others?: Readonly<Record<string, string>>): Taug
 }
 
 const inModule = (body: string): string => `defmodule Example do\n  def f(votes, cluster_size, node, x) do\n    ${body}\n  end\nend\n`;
-const lesson = (body: string, others?: Readonly<Record<string, string>>): Taught => taught(inModule(body), others) ?? assert.fail(body);
+const lesson = (body: string, others?: Readonly<Record<string, string>>): HoverLesson =>
+  lessonAtCursor(inModule(body), others) ?? assert.fail(body);
 
-const five = {
+const fiveNodeProject = {
   'mix.exs': `
     defmodule Shop.MixProject do
       use Mix.Project
@@ -64,7 +65,7 @@ const five = {
 };
 
 test("the quorum hover shows a table of cluster sizes, with the project's size marked", () => {
-  const { on, text, rules: pages } = lesson('length(votes) ‸>= div(cluster_size, 2) + 1', five);
+  const { on, text, rules: pages } = lesson('length(votes) ‸>= div(cluster_size, 2) + 1', fiveNodeProject);
   assert.equal(on, 'length(votes) >= div(cluster_size, 2) + 1');
   assert.equal(
     text,
@@ -98,13 +99,13 @@ test('the quorum hover describes the threshold, at its definition or its compari
   assert.deepEqual(lesson('length(votes) >‸ div(cluster_size, 2) + 1').rules, ['quorum-over-strict']);
   const visible = lesson('nodes = [node() | Node.list()]\n    length(votes) ‸>= div(length(nodes), 2) + 1');
   assert.match(visible.text, /^\*\*Quorum\*\* of `length\(nodes\)`: this counts the visible nodes, so each side/);
-  assert.equal(taught('defmodule A do\n  @quorum di‸v(5, 2) + 1\nend\n')?.on, '@quorum div(5, 2) + 1');
+  assert.equal(lessonAtCursor('defmodule A do\n  @quorum di‸v(5, 2) + 1\nend\n')?.on, '@quorum div(5, 2) + 1');
   // Half of the members failing is enough to block, so this is correct and the hover adds no verdict.
   assert.match(lesson('failed_votes ‸>= div(cluster_size, 2)').text, /^\*\*Quorum\*\* of `cluster_size`\n/);
 });
 
 test('the quorum hover marks a literal cluster size, even beyond the usual rows', () => {
-  assert.match(lesson('majority = ‸div(5, 2) + 1', five).text, /\| \*\*5\*\* \| \*\*3\*\* \| \*\*2\*\* \| ← written here \|/);
+  assert.match(lesson('majority = ‸div(5, 2) + 1', fiveNodeProject).text, /\| \*\*5\*\* \| \*\*3\*\* \| \*\*2\*\* \| ← written here \|/);
   assert.match(
     lesson('quorum = ‸div(9, 2) + 1').text,
     /\| 7 \| 4 \| 3 \| \|\n\| \*\*9\*\* \| \*\*5\*\* \| \*\*4\*\* \| ← written here \|\n/,
@@ -125,7 +126,7 @@ test('without a known cluster size, the quorum hover marks the sizes of the depl
     spec:
       replicas: ${replicas}`;
   const { text } = lesson('length(votes) ‸>= div(cluster_size, 2) + 1', {
-    'mix.exs': five['mix.exs'],
+    'mix.exs': fiveNodeProject['mix.exs'],
     'k8s/a.yaml': deployment('shop', 3),
     'k8s/b.yaml': deployment('shop-jobs', 8),
     'k8s/c.yaml': deployment('shop-admin', 1),
@@ -139,7 +140,7 @@ test('without a known cluster size, the quorum hover marks the sizes of the depl
 });
 
 /** Returns the hover's "During a partition" and "Afterwards" lines, without their labels. */
-function linesOf({ text }: Taught): readonly string[] {
+function linesOf({ text }: HoverLesson): readonly string[] {
   const found = /^.+ in a partition\n\n- \*\*During a partition:\*\* (.+)\n- \*\*Afterwards:\*\* (.+)(?:\n|$)/.exec(text);
   assert.ok(found, text);
   return found.slice(1);
@@ -235,7 +236,7 @@ for (const [body, split] of others) {
 
 test('hovers resolve aliases and captures, and cover only the name of a multi-line call', () => {
   assert.equal(
-    taught('defmodule A do\n  alias Phoenix.PubSub\n  def f(x), do: PubSub.br‸oadcast(A, "a", x)\nend\n')?.on,
+    lessonAtCursor('defmodule A do\n  alias Phoenix.PubSub\n  def f(x), do: PubSub.br‸oadcast(A, "a", x)\nend\n')?.on,
     'PubSub.broadcast(A, "a", x)',
   );
   assert.equal(lesson('Enum.each(x, &:rpc.c‸all/4)').on, '&:rpc.call/4');
@@ -250,23 +251,26 @@ test('a hover reflects how the project sets up Horde, Mnesia and Presence', () =
       def init(_), do: Horde.DynamicSupervisor.init(strategy: :one_for_one, distribution_strategy: Horde.UniformQuorumDistribution)
     end`;
   const start = 'Horde.DynamicSupervisor.start_ch‸ild(Shop.Jobs, x)';
-  assert.match(linesOf(lesson(start, { ...five, 'lib/jobs.ex': quorum }))[0] ?? '', /Refuses new children/);
-  assert.match(linesOf(lesson(start, five))[0] ?? '', /every child runs on both sides/);
+  assert.match(linesOf(lesson(start, { ...fiveNodeProject, 'lib/jobs.ex': quorum }))[0] ?? '', /Refuses new children/);
+  assert.match(linesOf(lesson(start, fiveNodeProject))[0] ?? '', /every child runs on both sides/);
 
   const table = (majority: string) => `
     defmodule Shop.Tables do
       def install, do: :mnesia.create_table(:stock, disc_copies: [:a@h, :b@h, :c@h]${majority})
     end`;
   const write = ':mnesia.wr‸ite({:stock, 1})';
-  assert.match(linesOf(lesson(write, { ...five, 'lib/tables.ex': table(', majority: true') }))[0] ?? '', /`\{:no_majority, table\}`/);
-  assert.match(linesOf(lesson(write, { ...five, 'lib/tables.ex': table('') }))[0] ?? '', /Accepts writes to its own copy/);
+  assert.match(
+    linesOf(lesson(write, { ...fiveNodeProject, 'lib/tables.ex': table(', majority: true') }))[0] ?? '',
+    /`\{:no_majority, table\}`/,
+  );
+  assert.match(linesOf(lesson(write, { ...fiveNodeProject, 'lib/tables.ex': table('') }))[0] ?? '', /Accepts writes to its own copy/);
   const local = 'defmodule Shop.Tables do\n  def install, do: :mnesia.create_table(:stock, attributes: [:key])\nend\n';
-  assert.equal(taught(inModule(write), { ...five, 'lib/tables.ex': local }), undefined);
+  assert.equal(lessonAtCursor(inModule(write), { ...fiveNodeProject, 'lib/tables.ex': local }), undefined);
 
   const presence = 'defmodule Shop.Presence do\n  use Phoenix.Presence, otp_app: :shop, pubsub_server: Shop.PubSub\nend\n';
   const track = 'Shop.Presence.tr‸ack(self(), "a", 1, %{})';
-  assert.match(linesOf(lesson(track, { ...five, 'lib/presence.ex': presence }))[0] ?? '', /`down_period`/);
-  assert.equal(taught(inModule(track), five), undefined);
+  assert.match(linesOf(lesson(track, { ...fiveNodeProject, 'lib/presence.ex': presence }))[0] ?? '', /`down_period`/);
+  assert.equal(lessonAtCursor(inModule(track), fiveNodeProject), undefined);
 });
 
 test('the :global.register_name hover describes the given conflict resolver', () => {
@@ -283,7 +287,7 @@ test('the :ra.start_cluster hover counts a literal member list', () => {
   assert.doesNotMatch(lesson(':ra.start_clus‸ter(:default, :shop, {:module, M, %{}}, x)').text, /members:/);
 });
 
-const quiet: readonly string[] = [
+const codeWithoutHover: readonly string[] = [
   'Enum.ma‸p(x, node)',
   ':rpc.call(no‸de, M, :f, [])',
   'length(votes) >= div(‸length(x), 10)',
@@ -301,7 +305,7 @@ const quiet: readonly string[] = [
 ];
 
 test('local calls, unrelated arithmetic, strings and comments get no hover', () => {
-  for (const body of quiet) assert.equal(taught(inModule(body)), undefined, body);
-  assert.equal(taught('defmodule Shop do\n  defp list, do: []\n  def f, do: li‸st()\nend\n'), undefined);
-  assert.equal(taught('‸'), undefined);
+  for (const body of codeWithoutHover) assert.equal(lessonAtCursor(inModule(body)), undefined, body);
+  assert.equal(lessonAtCursor('defmodule Shop do\n  defp list, do: []\n  def f, do: li‸st()\nend\n'), undefined);
+  assert.equal(lessonAtCursor('‸'), undefined);
 });

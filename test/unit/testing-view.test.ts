@@ -1,9 +1,9 @@
 /** Which entries the Testing view offers for a project. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { obstaclesOf, type ProjectSigns } from '../../client/src/lab/obstacles';
+import { obstaclesOf, type ProjectFileFacts } from '../../client/src/lab/obstacles';
 
-const shop: ProjectSigns = {
+const shop: ProjectFileFacts = {
   manifests: ['[mod: {Shop, []}]'],
   configuration: ['config :shop, ecto_repos: [Shop.Database]'],
   hasTests: true,
@@ -12,7 +12,7 @@ const shop: ProjectSigns = {
 
 const drills = ['application', 'explore', 'deploy'];
 
-const cases: readonly (readonly [name: string, signs: Partial<ProjectSigns>, hidden: readonly string[]])[] = [
+const cases: readonly (readonly [name: string, signs: Partial<ProjectFileFacts>, hidden: readonly string[]])[] = [
   ['an application with everything', {}, []],
   ['no tests', { hasTests: false }, ['tests', 'twoNodes']],
   ['no git', { isInRepository: false }, ['deploy']],

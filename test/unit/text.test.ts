@@ -3,9 +3,9 @@ import test from 'node:test';
 import fc from 'fast-check';
 import {
   applyEdits,
-  conflict,
   contains,
   dedent,
+  editsConflict,
   indentationAt,
   lineAt,
   lineEnding,
@@ -24,11 +24,11 @@ test('edits refer to the original text, whatever their order', () => {
 });
 
 test('edits conflict when they share text or insert at the same place', () => {
-  assert.equal(conflict(edit(0, 3, ''), edit(2, 4, '')), true);
-  assert.equal(conflict(edit(2, 2, 'a'), edit(2, 2, 'b')), true);
-  assert.equal(conflict(edit(2, 2, 'a'), edit(2, 4, 'b')), true);
-  assert.equal(conflict(edit(0, 2, 'a'), edit(2, 4, 'b')), false);
-  assert.equal(conflict(edit(0, 2, 'a'), edit(2, 2, 'b')), false);
+  assert.equal(editsConflict(edit(0, 3, ''), edit(2, 4, '')), true);
+  assert.equal(editsConflict(edit(2, 2, 'a'), edit(2, 2, 'b')), true);
+  assert.equal(editsConflict(edit(2, 2, 'a'), edit(2, 4, 'b')), true);
+  assert.equal(editsConflict(edit(0, 2, 'a'), edit(2, 4, 'b')), false);
+  assert.equal(editsConflict(edit(0, 2, 'a'), edit(2, 2, 'b')), false);
 });
 
 test('ranges are half-open', () => {

@@ -1,14 +1,14 @@
 /** Tests what `drill --from-tests` accepts as evidence of node-local state. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Step, StepKind, Touch, Trial } from '../../lab/history/steps';
+import type { Step, StepKind, StoreAccess, Trial } from '../../lab/history/steps';
 import { differentAnswers } from '../../lab/oracles/steps/same-answers';
-import { Usage } from '../../lab/oracles/steps/usage';
+import { StoreUsage } from '../../lab/oracles/steps/usage';
 import { attemptsFor } from '../../lab/two-nodes/attempts';
 
 const place = { path: 'lib/store.ex', line: 1 };
-const touch = (word: string): Touch =>
-  word === 'query' ? { store: null, does: 'read', node: 'a' } : { store: 'table', does: word as Touch['does'], node: 'a', place };
+const touch = (word: string): StoreAccess =>
+  word === 'query' ? { store: null, does: 'read', node: 'a' } : { store: 'table', does: word as StoreAccess['does'], node: 'a', place };
 const step = (kind: StepKind, text: string, doings: string): Step => ({ kind, text, node: 'a', touches: doings.split(' ').map(touch) });
 const trialOf = (steps: readonly Step[], repeats: Trial['repeats'] = []): Trial => ({
   test: { id: 't', name: 't', ...place },
@@ -31,16 +31,16 @@ test("a call's differing result counts only if node b returns the stale value", 
   assert.equal(compare('call', ['new', 'old', 'new'], true), 'old');
 });
 
-function goesOn(...steps: readonly Step[]): boolean {
+function hasAttempts(...steps: readonly Step[]): boolean {
   const run = trialOf(steps);
-  return attemptsFor(run, new Usage([run], [{ name: 'table', kind: 'table' }], true), false).length > 0;
+  return attemptsFor(run, new StoreUsage([run], [{ name: 'table', kind: 'table' }], true), false).length > 0;
 }
 
 test('a test is tried on two nodes if it reads back a change, but not for a cache fill, direct inspection or metrics scrape', () => {
-  assert.ok(goesOn(step('request', 'POST /pay', 'miss query write'), step('request', 'POST /pay', 'read')));
-  assert.ok(goesOn(step('request', 'GET /', 'miss write'), step('request', 'GET /', 'read write')));
-  assert.ok(!goesOn(step('request', 'GET /', 'miss query write'), step('request', 'GET /other', 'read')));
-  assert.ok(!goesOn(step('request', 'GET /', 'miss write'), step('request', 'GET /', 'read')));
-  assert.ok(!goesOn(step('request', 'POST /pay', 'write'), step('look', ':ets.lookup/2', 'read')));
-  assert.ok(!goesOn(step('request', 'POST /pay', 'write'), step('request', 'GET /metrics', 'read')));
+  assert.ok(hasAttempts(step('request', 'POST /pay', 'miss query write'), step('request', 'POST /pay', 'read')));
+  assert.ok(hasAttempts(step('request', 'GET /', 'miss write'), step('request', 'GET /', 'read write')));
+  assert.ok(!hasAttempts(step('request', 'GET /', 'miss query write'), step('request', 'GET /other', 'read')));
+  assert.ok(!hasAttempts(step('request', 'GET /', 'miss write'), step('request', 'GET /', 'read')));
+  assert.ok(!hasAttempts(step('request', 'POST /pay', 'write'), step('look', ':ets.lookup/2', 'read')));
+  assert.ok(!hasAttempts(step('request', 'POST /pay', 'write'), step('request', 'GET /metrics', 'read')));
 });

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { isRun } from '../../core/analysis/processes/reachability';
+import { mayBeReachable } from '../../core/analysis/processes/reachability';
 import { summaryOf } from '../../core/analysis/summaries/summary-reads';
 import { createExtractor } from '../../core/elixir/extract';
 import { parsedProject } from '../support/project';
@@ -70,7 +70,7 @@ const code = parsedProject({ facts: [...files.values()] }).code;
 
 const unusedIn = (among: typeof code, file: ReturnType<typeof extract>) =>
   summaryOf(file)
-    .functions.filter((fn) => !isRun(among, fn))
+    .functions.filter((fn) => !mayBeReachable(among, fn))
     .map(({ module, name, arity }) => `${module}.${name}/${arity}`);
 
 test('functions that production code never calls, references or starts are unused', () => {

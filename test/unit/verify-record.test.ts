@@ -8,17 +8,17 @@ import { git } from '../../cli/src/git/run-git';
 import { parseArguments } from '../../cli/src/options/arguments';
 import type { Host } from '../../cli/src/terminal/host';
 import { verifyFlags } from '../../cli/src/verify/options';
-import { record, withoutKnowledgeBase } from '../../cli/src/verify/record';
+import { recordVerifiedFix, withoutKnowledgeBase } from '../../cli/src/verify/record';
 import type { Check, Failure, VerifyRun } from '../../lab/verify/result';
 import { verdictOf } from '../../lab/verify/verdict';
 import { writeProject } from '../support/lab';
-import { release } from '../support/lab-versions';
+import { commitAndTag } from '../support/lab-versions';
 
 const file = 'project-learnings.md';
 const place = { path: 'test/netsplit/leader.drill.exs', line: 3 };
 
 function fixedProject(files: Readonly<Record<string, string>> = {}) {
-  const root = release('v1', { 'lib/leader.ex': 'lead()\n' });
+  const root = commitAndTag('v1', { 'lib/leader.ex': 'lead()\n' });
   const changes = { 'lib/leader.ex': 'if quorum?(), do: lead()\n', [file]: '\uFEFF# Ours\r\n', ...files };
   writeProject(changes, root);
   const read = () => readFileSync(path.join(root, file), 'utf8');
@@ -61,7 +61,7 @@ function fixedProject(files: Readonly<Record<string, string>> = {}) {
     const parsed = parseArguments(['--write', ...args], verifyFlags);
     const base = knowledgeBaseOf(parsed, { cwd: root, note: (_message) => {} } as Host);
     assert.ok(base);
-    return record(withoutKnowledgeBase(run, base), verdictOf(run), base, parsed);
+    return recordVerifiedFix(withoutKnowledgeBase(run, base), verdictOf(run), base, parsed);
   };
   return { root, read, edit, write, entries: () => read().match(/^## /gm)?.length };
 }
@@ -94,11 +94,11 @@ test('a rerun replaces an earlier --root-cause, but never hand-edited text', () 
 test('a different drill or different faulty code adds an entry, but an unrelated commit does not', () => {
   const { root, write, entries } = fixedProject();
   write();
-  release('v2', { 'lib/leader.ex': 'lead()\n', 'README.md': 'Hello' }, root);
+  commitAndTag('v2', { 'lib/leader.ex': 'lead()\n', 'README.md': 'Hello' }, root);
   write();
   assert.equal(entries(), 1);
   write([], 'one scheduler (cut)');
-  release('v3', { 'lib/leader.ex': 'if half?(), do: lead()\n' }, root);
+  commitAndTag('v3', { 'lib/leader.ex': 'if half?(), do: lead()\n' }, root);
   write();
   assert.equal(entries(), 3);
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { DrillEvent } from '../../lab/history/drill';
 import type { History, Rows, Run, Side, Step, Term } from '../../lab/history/race';
-import { unlessFunctionIsMissing } from '../../lab/verify/missing-function';
+import { inconclusiveIfFunctionMissing } from '../../lab/verify/missing-function';
 import type { Check, Failure, ScriptCall, Suite } from '../../lab/verify/result';
 import { scriptCallsIn } from '../../lab/verify/services';
 import { verdictOf } from '../../lab/verify/verdict';
@@ -225,8 +225,8 @@ test('`mix test` results are compared per test between the two versions', () => 
 
 test('an undefined function is a failure only if the application calls it', () => {
   const check = failed({ failures: [failure('drill-assertion-fails', 'function Shop.won?/0 is undefined or private')] });
-  assert.equal(unlessFunctionIsMissing(check, 'on(:a, Shop.won?())').status, 'inconclusive');
-  assert.equal(unlessFunctionIsMissing(check, 'on(:a, Shop.claim())').status, 'failed');
+  assert.equal(inconclusiveIfFunctionMissing(check, 'on(:a, Shop.won?())').status, 'inconclusive');
+  assert.equal(inconclusiveIfFunctionMissing(check, 'on(:a, Shop.claim())').status, 'failed');
 });
 
 test('a script call counts as on the larger side only with a running majority, after the cut is noticed', () => {

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
-import { offerContextOf } from '../support/suggestions';
+import { suggestionContextOf } from '../support/suggestions';
 
 const extract = await createExtractor();
 
 /** The new code of the fixes for the first finding. */
 function fixesOf(text: string, project: Record<string, string> = {}): string {
-  const { path, options } = offerContextOf({ project }, text);
+  const { path, options } = suggestionContextOf({ project }, text);
   const finding = lint(extract(path, text), options).findings.find(({ rule }) => rule.id.endsWith('read-modify-write'));
   assert.ok(finding, text);
   const fixes = finding.fix ? [finding.fix] : (finding.suggestions?.() ?? []).filter((each) => each.class === 'fix');
@@ -84,19 +84,20 @@ test("a row lock's transaction does not enclose an external request made through
   }
 });
 
-const changing = (key: string, value: string) => `[{_, n}] = :ets.lookup(:gauges, ${key})\n    :ets.insert(:gauges, {${key}, ${value}})`;
+const etsReadThenWrite = (key: string, value: string) =>
+  `[{_, n}] = :ets.lookup(:gauges, ${key})\n    :ets.insert(:gauges, {${key}, ${value}})`;
 
 const writers: readonly (readonly [what: string, code: string, isFixed: boolean])[] = [
-  ['subtracts', changing('{:open, id}', 'n - 1'), true],
+  ['subtracts', etsReadThenWrite('{:open, id}', 'n - 1'), true],
   ['resets it', ':ets.insert(:gauges, {{:open, id}, 0})', true],
-  ['overwrites another key', changing('{:peak, id}', 'max(0, n - 1)'), true],
-  ['overwrites it', changing('{:open, id}', 'max(0, n - 1)'), false],
+  ['overwrites another key', etsReadThenWrite('{:peak, id}', 'max(0, n - 1)'), true],
+  ['overwrites it', etsReadThenWrite('{:open, id}', 'max(0, n - 1)'), false],
   ['stores a float', ':ets.insert(:gauges, {{:open, id}, 0.0})', false],
 ];
 
 for (const [what, code, isFixed] of writers) {
   test(`an ETS counter has ${isFixed ? 'a' : 'no'} fix if another function ${what}`, () => {
-    const text = `defmodule Seats do\n  def up(id) do\n    ${changing('{:open, id}', 'n + 1')}\n  end\n\n  def down(id) do\n    ${code}\n  end\nend`;
+    const text = `defmodule Seats do\n  def up(id) do\n    ${etsReadThenWrite('{:open, id}', 'n + 1')}\n  end\n\n  def down(id) do\n    ${code}\n  end\nend`;
     assert.match(fixesOf(text), isFixed ? /update_counter/ : /^$/);
   });
 }
@@ -104,7 +105,7 @@ for (const [what, code, isFixed] of writers) {
 test('a majority for a Mnesia table is a fix only if the code shows three replicas', () => {
   const editFor = (nodes: string) => {
     const text = `defmodule Db do\n  def create, do: :mnesia.create_table(:stock, disc_copies: ${nodes})\nend`;
-    const { path, options } = offerContextOf({ project: {} }, text);
+    const { path, options } = suggestionContextOf({ project: {} }, text);
     return lint(extract(path, text), options)
       .findings.find(({ rule }) => rule.id === 'mnesia-no-partition-strategy')
       ?.suggestions?.()[0];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { noSources } from '../../core/analysis/sources/project-sources';
-import { filesHolding, filesThatMayCall, isNamedAsValue, isNamedElsewhere } from '../../core/analysis/sources/text-searches';
+import { emptySources } from '../../core/analysis/sources/project-sources';
+import { filesContaining, filesThatMayCall, isNamedAsValue, isNamedElsewhere } from '../../core/analysis/sources/text-searches';
 import { indexWords } from '../../core/analysis/sources/word-index';
 import { createExtractor } from '../../core/elixir/extract';
 import { withBudget } from '../../core/elixir/step-budget';
@@ -15,8 +15,8 @@ test('the index narrows a search to the files that have the word', () => {
 });
 
 test('searches see files that were edited, added or deleted after the index was built', async () => {
-  let sources = noSources(await createExtractor()).with(new Map(files.map(({ path, text }) => [path, text])));
-  const holding = (word: string): readonly string[] => filesHolding(sources, [word]).map(({ path }) => path);
+  let sources = emptySources(await createExtractor()).with(new Map(files.map(({ path, text }) => [path, text])));
+  const holding = (word: string): readonly string[] => filesContaining(sources, [word]).map(({ path }) => path);
   for (const [at, { path, text }] of files.entries()) {
     sources = sources.with(new Map([[path, `edited_${at}_`]]));
     assert.deepEqual([holding(`edited_${at}_`), holding(text)], [[path], []]);
@@ -43,7 +43,7 @@ test('caller searches stay linear in the file count when many modules share thei
   function stepsFor(count: number): number {
     const apps = Array.from({ length: count }, (_, at) => `App${at}x`);
     const texts = apps.flatMap(modulesOf).map(([name, body]) => [`lib/${name}.ex`, `defmodule ${name} do\n${body}\nend`] as const);
-    const sources = noSources(extract).with(new Map(texts));
+    const sources = emptySources(extract).with(new Map(texts));
     return withBudget(Number.POSITIVE_INFINITY, () => {
       for (const app of apps) {
         for (const [module, name] of Object.entries({ [`${app}.Users`]: 'fetch', [`${app}.Helpers`]: 'render' })) {

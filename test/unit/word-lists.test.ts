@@ -26,7 +26,7 @@ type List =
 
 /** Keyed by the name of the word list, or of the function that contains it. */
 const lists: Readonly<Record<string, List>> = {
-  namesLock: {
+  isLockName: {
     stays: 'it lowers the severity under a lock whose code is not known',
     cases: [
       {
@@ -36,7 +36,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  namesLease: {
+  isLeaseName: {
     cases: [
       {
         after: 'coryodaniel/bonny',
@@ -55,7 +55,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  namesProcess: {
+  isPidOrRefName: {
     cases: [
       {
         after: 'elixir-lang/elixir',
@@ -79,15 +79,15 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  namesQuorum: {
+  isQuorumName: {
     stays: 'the textbook needs it',
     cases: [{ rule: 'quorum-half-is-not-majority', says: 'error', code: 'def majority(n), do: div(n, 2)' }],
   },
-  deciding: {
+  quorumWord: {
     stays: 'there is no API for it',
     cases: [{ rule: 'quorum-half-is-not-majority', says: 'error with a fix', code: 'def won?(votes, n), do: votes >= div(n, 2)' }],
   },
-  voting: {
+  memberWord: {
     stays: 'there is no API for it',
     cases: [
       {
@@ -97,13 +97,13 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  limiting: {
+  limitWord: {
     stays: 'it keeps a warning off correct code',
     cases: [
       { rule: 'quorum-half-is-not-majority', says: 'nothing', code: 'def busy?(nodes, max_nodes), do: length(nodes) >= div(max_nodes, 2)' },
     ],
   },
-  absent: {
+  absenceWord: {
     stays: 'it keeps a warning off correct code',
     cases: [{ rule: 'quorum-half-is-not-majority', says: 'nothing', code: 'def blocked?(votes_against, n), do: votes_against >= n / 2' }],
   },
@@ -113,7 +113,7 @@ const lists: Readonly<Record<string, List>> = {
       { rule: 'quorum-half-is-not-majority', says: 'nothing', code: 'def committed?(follower_acks, n), do: follower_acks >= div(n, 2)' },
     ],
   },
-  commentSaysOthers: {
+  commentExcludesSelf: {
     stays: 'it keeps a fix off correct code',
     cases: [
       {
@@ -123,7 +123,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  clusterSize: {
+  clusterSizeNamePattern: {
     stays: 'one project needs it',
     cases: [
       {
@@ -167,7 +167,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  storeNames: {
+  storeNamePattern: {
     stays: 'the textbook needs it',
     cases: [
       {
@@ -189,7 +189,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  choosing: {
+  mergeFunctionName: {
     stays: 'one project needs it',
     cases: [
       {
@@ -202,7 +202,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  untilWords: {
+  expiryOrGrantWords: {
     stays: 'there is no API for it',
     cases: [
       {
@@ -236,7 +236,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  outside: {
+  externalExpiryWords: {
     cases: [
       {
         after: 'quckapp/notification-orchestrator',
@@ -259,7 +259,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  idName: {
+  idNamePattern: {
     stays: 'it keeps a warning off correct code',
     cases: [
       {
@@ -322,7 +322,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  role: {
+  leaderRolePattern: {
     cases: [
       {
         after: 'CI4821-Sep-Dic-2019/smv',
@@ -338,7 +338,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  taking: {
+  claimVerbPattern: {
     stays: 'the textbook needs it',
     cases: [
       {
@@ -349,15 +349,15 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  gone: {
+  lossWordPattern: {
     stays: 'the textbook needs it',
     cases: [{ rule: 'election-without-quorum', says: 'warning', code: 'def watch, do: if(leader_down?(), do: become_leader())' }],
   },
-  present: {
+  aliveWordPattern: {
     stays: 'there is no API for it',
     cases: [{ rule: 'election-without-quorum', says: 'warning', code: 'def watch, do: unless(leader_alive?(), do: become_leader())' }],
   },
-  declarationOf: {
+  guardImpliedByName: {
     stays: 'the code of a dependency is not read',
     cases: [
       {
@@ -383,7 +383,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  isWorth: {
+  isSpendable: {
     cases: [
       {
         after: 'cesium/safira',
@@ -407,7 +407,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  valuables: {
+  valuableWordsByKind: {
     stays: 'one project needs it',
     cases: [
       {
@@ -443,7 +443,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  payments: {
+  paymentStateWords: {
     stays: 'one project needs it',
     cases: [
       {
@@ -473,7 +473,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  finds: {
+  findsByKey: {
     cases: [
       {
         after: 'DevAggarwal01/windowpane',
@@ -499,7 +499,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  hearsOthers: {
+  subscribesOrConnects: {
     cases: [
       {
         after: 'comcent-io/comcent-ce',

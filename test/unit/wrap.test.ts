@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { marked } from 'marked';
-import { wrapped } from '../../scripts/generated/wrap';
+import { wrapMarkdown } from '../../scripts/generated/wrap';
 
 const rendered = (page: string) => marked(page, { async: false }).replace(/\s+/g, ' ');
 
@@ -11,11 +11,11 @@ test('a wrapped page fits 120 columns and renders the same, wherever a line ends
     for (let length = 100; length <= 120; length++) {
       const text = `${'x'.repeat(length - 10)} and then ${piece} ${'more '.repeat(30)}words`;
       const page = `${text}\n\n- ${text}\n  - ${text}\n\n10. ${text}\n`;
-      const result = wrapped(page);
+      const result = wrapMarkdown(page);
       assert.equal(rendered(result), rendered(page));
       assert.doesNotMatch(result, /.{121}/);
       assert.equal(result.split(piece).length, page.split(piece).length);
-      assert.equal(wrapped(result), result);
+      assert.equal(wrapMarkdown(result), result);
     }
   }
 });
@@ -23,5 +23,5 @@ test('a wrapped page fits 120 columns and renders the same, wherever a line ends
 test('wrapping leaves code, tables, headings and hard line breaks unchanged', () => {
   const long = 'word '.repeat(40).trim();
   const page = `# ${long}\n\n| a |\n| --- |\n| ${long} |\n\n\`\`\`\n${long}\n\`\`\`\n\na  \nb\n\n- a\n  \`\`\`\n  ${long}\n  \`\`\`\n`;
-  assert.equal(wrapped(page), page);
+  assert.equal(wrapMarkdown(page), page);
 });

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { lint } from '../../core/lint/linter';
-import { offerOf } from '../../core/lint/suggestion';
+import { prepareSuggestion } from '../../core/lint/suggestion';
 import { rules } from '../../core/rules';
 import { matchBaseline, parseBaseline } from '../../core/workspace/baseline';
-import { offerContextOf, resultsOfSuggestions } from '../support/suggestions';
+import { resultsOfSuggestions, suggestionContextOf } from '../support/suggestions';
 
 const path = 'lib/shop.ex';
 const moduleOf = (name: string, functions: readonly string[]): string =>
@@ -15,7 +15,7 @@ const shop = (...functions: string[]): string => moduleOf('Shop', functions);
 /** `store` is the body of a `Store` module in a second file. Without it, the text is linted outside a project. */
 function check(id: string, text: string, store?: string) {
   const place = { path, ...(store && { project: { 'lib/store.ex': moduleOf('Store', [store]) } }) };
-  const context = offerContextOf(place, text);
+  const context = suggestionContextOf(place, text);
   const { options, sources } = context;
   const candidates = rules.filter((rule) => rule.id === id);
   return { place, context, ...lint(sources.of(path, text).facts(), { ...options, sources, candidates, strict: true }) };
@@ -81,16 +81,16 @@ test('no edit bypasses a wrapper that logs, has a guard or is in another module'
 test('a template keeps its tab stop in a wrapper', () => {
   const text = shop('def state(node), do: ask({Server, node})', 'defp ask(server), do: GenServer.call(server, :state, :infinity)');
   const { findings, context } = check('rpc-infinite-timeout', text);
-  const offer = offerOf(findings[0]?.suggestions?.()[0] ?? assert.fail(), context);
+  const offer = prepareSuggestion(findings[0]?.suggestions?.()[0] ?? assert.fail(), context);
   assert.ok('edits' in offer);
   assert.equal(offer.edits.find(({ newText }) => newText.includes('GenServer.call'))?.tabStops?.length, 1);
 });
 
-const counting = ['def twice(node), do: count(node) * 2', 'def half(node), do: count(node) / 2'];
+const callersOfCount = ['def twice(node), do: count(node) * 2', 'def half(node), do: count(node) / 2'];
 const count = 'defp count(node), do: :erpc.call(node, Stock, :local, [])';
 
 test('a comment in a wrapper silences its finding for all callers', () => {
-  const text = shop(...counting, `# netsplit:disable-for-next-line rpc-infinite-timeout -- it may take hours\n${count}`);
+  const text = shop(...callersOfCount, `# netsplit:disable-for-next-line rpc-infinite-timeout -- it may take hours\n${count}`);
   const { findings, suppressed } = check('rpc-infinite-timeout', text);
   assert.deepEqual([findings.length, suppressed.length], [0, 1]);
 });
@@ -98,7 +98,7 @@ test('a comment in a wrapper silences its finding for all callers', () => {
 test('a baseline of release 986f57f matches the finding in a wrapper', () => {
   const entry = { rule: 'rpc-infinite-timeout', path, fingerprint: 'd6b9e212bb19a1c7ac7877bdfb6aae19' };
   const baseline = parseBaseline('/app/baseline.json', JSON.stringify({ version: 1, findings: [entry] }));
-  const text = shop(...counting, count);
+  const text = shop(...callersOfCount, count);
   const { findings } = check('rpc-infinite-timeout', text);
   assert.ok('entries' in baseline);
   assert.deepEqual([findings.length, matchBaseline(baseline, `/app/${path}`, text, findings).size], [1, 1]);

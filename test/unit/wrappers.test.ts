@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { sourceOf } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
-import { folded } from '../../core/lint/causes';
+import { mergeByCause } from '../../core/lint/causes';
 import { lint } from '../../core/lint/linter';
-import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
+import { applicableRulesIn, createPrefilter } from '../../core/lint/prefilter';
 import { rules } from '../../core/rules';
 import type { Range } from '../../core/text/positions';
 import { parsedProject } from '../support/project';
@@ -20,7 +20,7 @@ function check(id: string, modules: Record<string, string>) {
   const project = parsedProject({ facts });
   const shown = (path: string, { start, end }: Range) => `${path}: ${facts.find((file) => file.path === path)?.text.slice(start, end)}`;
   const results = facts.map((file) => {
-    const candidates = speakingIn(project, sourceOf(file), createPrefilter(chosen)(file.text));
+    const candidates = applicableRulesIn(project, sourceOf(file), createPrefilter(chosen)(file.text));
     const context = { rpcWrappers: [], project };
     const result = lint(file, { rules: chosen, candidates, context, levelOf: ({ severity }) => severity, strict: true });
     assert.deepEqual(result.failures, []);
@@ -35,7 +35,12 @@ function check(id: string, modules: Record<string, string>) {
     })),
   );
   const guards = results.flatMap(({ settled }) => settled.flatMap(({ by: { place } }) => (place ? shown(place.path, place.range) : [])));
-  return { findings, places: findings.map(({ at }) => at), guards, shown: results.flatMap((result) => folded(result.findings)).length };
+  return {
+    findings,
+    places: findings.map(({ at }) => at),
+    guards,
+    shown: results.flatMap((result) => mergeByCause(result.findings)).length,
+  };
 }
 
 test('a finding is reported in the caller that makes the mistake, with the wrappers as related locations', () => {

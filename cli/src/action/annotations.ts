@@ -1,10 +1,13 @@
 /** Chooses the annotations of a run. GitHub shows ten of each level for a step, and silently drops the rest. */
-import type { Result } from './execute';
+import type { CommandResult } from './execute';
 import { annotation } from './runner';
 
-const mostOfLevel = 10;
+const maxAnnotationsPerLevel = 10;
 
-export function annotationsOf(results: readonly Result[], warning: string | undefined): { shown: readonly string[]; leftOut: number } {
+export function annotationsOf(
+  results: readonly CommandResult[],
+  warning: string | undefined,
+): { shown: readonly string[]; leftOut: number } {
   const problems = results.flatMap(({ command, status, problem }) =>
     status === 2 ? annotation('error', `netsplit ${command.name} could not run, or could not tell.\n${problem}`) : [],
   );
@@ -15,7 +18,7 @@ export function annotationsOf(results: readonly Result[], warning: string | unde
     .map(([, line]) => line);
   const all = [...problems, ...(warning ? [annotation('warning', warning)] : []), ...findings];
   const shown = ['error', 'warning', 'notice'].flatMap((level) =>
-    all.filter((line) => line.startsWith(`::${level} `)).slice(0, mostOfLevel),
+    all.filter((line) => line.startsWith(`::${level} `)).slice(0, maxAnnotationsPerLevel),
   );
   return { shown, leftOut: all.length - shown.length };
 }

@@ -2,22 +2,22 @@
 import { readFileSync } from 'node:fs';
 import { Failure } from '../failure';
 import { CheckoutFailure, fetchFiles, fetchMergeBase, fetchSubmodules, parentsOfHead, requireCheckout } from './checkout';
-import { variable } from './runner';
+import { requireEnv } from './runner';
 
 /** Without a commit, the run covers the whole project. */
-export interface Base {
+export interface ComparisonBase {
   readonly commit?: string;
   readonly warning?: string;
 }
 
-interface Event {
+interface WorkflowEvent {
   readonly pull_request?: Readonly<Record<'base' | 'head', { readonly sha: string }>>;
   readonly merge_group?: { readonly base_sha: string };
   readonly ref?: string;
   readonly repository?: { readonly default_branch?: string };
 }
 
-export function findBase(changedSince: string, directory: string): Base {
+export function findBase(changedSince: string, directory: string): ComparisonBase {
   // `github.event.before` is all zeros for a new branch.
   if (/^(?:none|0{40,})$/i.test(changedSince)) return {};
   const isAuto = changedSince.toLowerCase() === 'auto';
@@ -44,8 +44,8 @@ export function findBase(changedSince: string, directory: string): Base {
 }
 
 function referenceOfEvent(directory: string): string | undefined {
-  const event: Event = JSON.parse(readFileSync(variable('GITHUB_EVENT_PATH'), 'utf8'));
-  switch (variable('GITHUB_EVENT_NAME')) {
+  const event: WorkflowEvent = JSON.parse(readFileSync(requireEnv('GITHUB_EVENT_PATH'), 'utf8'));
+  switch (requireEnv('GITHUB_EVENT_NAME')) {
     case 'pull_request': {
       requireCheckout(directory);
       // Prefer the merge commit's first parent: it can be newer than the base in the event payload.

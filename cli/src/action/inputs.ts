@@ -3,26 +3,26 @@ import { flags as checkFlags } from '../check/options';
 import { ownFlags as drillFlags } from '../drill/options';
 import { Failure } from '../failure';
 import { readRunOptions, sharedLabFlags } from '../lab/flags';
-import { asChoice, type Parsed, parseArguments } from '../options/arguments';
+import { asChoice, type ParsedArguments, parseArguments } from '../options/arguments';
 import { ownFlags as raceFlags } from '../race/options';
 import { splitWords } from './words';
 
-const names = ['check', 'race', 'drill'] as const;
+const commandNames = ['check', 'race', 'drill'] as const;
 
-export type CommandName = (typeof names)[number];
+export type CommandName = (typeof commandNames)[number];
 
 export interface Inputs {
   readonly directory: string;
-  readonly commands: readonly { readonly name: CommandName; readonly parsed: Parsed }[];
+  readonly commands: readonly { readonly name: CommandName; readonly parsed: ParsedArguments }[];
   /** Empty, or `I/N`. */
   readonly shard: string;
   readonly changedSince: string;
 }
 
-const flags = { check: checkFlags, race: { ...raceFlags, ...sharedLabFlags }, drill: { ...drillFlags, ...sharedLabFlags } };
+const flagsByCommand = { check: checkFlags, race: { ...raceFlags, ...sharedLabFlags }, drill: { ...drillFlags, ...sharedLabFlags } };
 
 /** The flags that the action sets, and what to use instead. */
-const reserved = {
+const reservedFlags = {
   shard: 'the input `shard`',
   'changed-since': 'the input `changed-since`',
   html: 'the output `picture`',
@@ -42,7 +42,7 @@ export function readInputs(textOf: (input: string) => string): Inputs {
   const isOn = (input: string) => read(input, (text) => asChoice(text.toLowerCase(), ['true', 'false'], 'it') === 'true');
   // Only validate `cache`: action.yml reads it, and would treat an invalid value as `false`.
   isOn('cache');
-  const commands = names.filter(isOn).map((name) => ({ name, parsed: read(`${name}-args`, (text) => argumentsOf(name, text)) }));
+  const commands = commandNames.filter(isOn).map((name) => ({ name, parsed: read(`${name}-args`, (text) => argumentsOf(name, text)) }));
   if (commands.length === 0) throw new Failure('Nothing to run. Set the input `check`, `race` or `drill` to true.');
   const shard = read('shard', (text) => (text ? readRunOptions(parseArguments([`--shard=${text}`], raceFlags)).shard : undefined));
   const ofLab = commands.filter(({ name }) => name !== 'check');
@@ -55,9 +55,9 @@ export function readInputs(textOf: (input: string) => string): Inputs {
   };
 }
 
-function argumentsOf(name: CommandName, text: string): Parsed {
-  const parsed = parseArguments(splitWords(text), flags[name]);
-  for (const [flag, instead] of Object.entries(reserved))
+function argumentsOf(name: CommandName, text: string): ParsedArguments {
+  const parsed = parseArguments(splitWords(text), flagsByCommand[name]);
+  for (const [flag, instead] of Object.entries(reservedFlags))
     if (parsed.has(flag)) throw new Failure(`the action sets \`--${flag}\` itself. Use ${instead}.`);
   return parsed;
 }

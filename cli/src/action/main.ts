@@ -1,6 +1,6 @@
 /** The steps `plan` and `run` of action.yml. */
 import { readFileSync } from 'node:fs';
-import { fenced } from '../../../core/text/markdown';
+import { fencedCodeLines } from '../../../core/text/markdown';
 import { Failure } from '../failure';
 import { writePlan } from './plan';
 import { runPlan } from './run';
@@ -15,5 +15,5 @@ main(process.argv.slice(2)).catch((error: Error) => {
   process.exitCode = 2;
   const message = error instanceof Failure ? error.message : String(error.stack);
   console.log(annotation('error', message));
-  addSummary(['## Netsplit could not run', '', ...fenced('text', message)].join('\n'));
+  addSummary(['## Netsplit could not run', '', ...fencedCodeLines('text', message)].join('\n'));
 });

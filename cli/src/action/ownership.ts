@@ -2,14 +2,14 @@
 import { appendFileSync, existsSync, mkdtempSync, realpathSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { isWithin, upwards } from '../../../host/paths';
+import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
 import { git, runGit } from '../git/run-git';
 import { readIndex } from '../git/work-tree';
 
-const flag = 'the checkout';
+const gitErrorLabel = 'the checkout';
 
-const quoted = (value: string): string => `"${value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+const quoteGitConfigValue = (value: string): string => `"${value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
 
 /**
  * Makes git trust the checkout that contains `cwd`, in this process. Returns the environment variables that do the same for another
@@ -18,11 +18,13 @@ const quoted = (value: string): string => `"${value.replace(/["\\]/g, '\\$&').re
  */
 export function trustCheckout(cwd: string, workspace: string, temporary: string): Readonly<Record<string, string>> {
   const [inner, outer] = [realpathSync.native(cwd), realpathSync.native(workspace)];
-  const roots = upwards(inner).filter((folder) => isWithin(outer, folder) && existsSync(path.join(folder, '.git')));
-  if (!roots.some(isRefused)) return {};
+  const roots = selfAndAncestors(inner).filter((folder) => isWithin(outer, folder) && existsSync(path.join(folder, '.git')));
+  if (!roots.some(isUntrustedByGit)) return {};
   const { GIT_CONFIG_GLOBAL, XDG_CONFIG_HOME } = process.env;
   const usual = [path.join(XDG_CONFIG_HOME || path.join(homedir(), '.config'), 'git/config'), path.join(homedir(), '.gitconfig')];
-  const includes = (GIT_CONFIG_GLOBAL ? [path.resolve(GIT_CONFIG_GLOBAL)] : usual).map((name) => `[include]\npath = ${quoted(name)}\n`);
+  const includes = (GIT_CONFIG_GLOBAL ? [path.resolve(GIT_CONFIG_GLOBAL)] : usual).map(
+    (name) => `[include]\npath = ${quoteGitConfigValue(name)}\n`,
+  );
   const file = path.join(mkdtempSync(path.join(temporary, 'netsplit-git-')), 'config');
   writeFileSync(file, includes.join(''));
   process.env.GIT_CONFIG_GLOBAL = file;
@@ -30,9 +32,9 @@ export function trustCheckout(cwd: string, workspace: string, temporary: string)
   return { GIT_CONFIG_GLOBAL: file };
 }
 
-function isRefused(root: string): boolean {
+function isUntrustedByGit(root: string): boolean {
   try {
-    return runGit(root, flag, ['rev-parse', '--git-dir']).message.includes('safe.directory');
+    return runGit(root, gitErrorLabel, ['rev-parse', '--git-dir']).message.includes('safe.directory');
   } catch (error) {
     if (error instanceof Failure) return false;
     throw error;
@@ -42,13 +44,16 @@ function isRefused(root: string): boolean {
 function trustWithSubmodules(root: string, file: string): void {
   // Trust `.git` too: git checks that path when the repository is the source of a fetch or clone.
   const trust = (folder: string) =>
-    appendFileSync(file, `[safe]\ndirectory = ${quoted(folder)}\ndirectory = ${quoted(path.join(folder, '.git'))}\n`);
+    appendFileSync(
+      file,
+      `[safe]\ndirectory = ${quoteGitConfigValue(folder)}\ndirectory = ${quoteGitConfigValue(path.join(folder, '.git'))}\n`,
+    );
   trust(root);
   // The origin can be a mirror on the runner's disk.
-  const origin = git(root, flag, ['remote', 'get-url', 'origin'])
+  const origin = git(root, gitErrorLabel, ['remote', 'get-url', 'origin'])
     ?.toString()
     .trim()
     .replace(/^file:\/\//, '');
   if (origin && path.isAbsolute(origin)) trust(origin);
-  for (const submodule of readIndex(root, flag, {}).submodules) trustWithSubmodules(path.join(root, submodule), file);
+  for (const submodule of readIndex(root, gitErrorLabel, {}).submodules) trustWithSubmodules(path.join(root, submodule), file);
 }

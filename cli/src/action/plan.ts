@@ -2,14 +2,14 @@
 import { existsSync, mkdirSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { digestOf } from '../cache/digest';
-import { folderOf } from '../cache/user-folder';
+import { userCacheFolder } from '../cache/user-folder';
 import { Failure } from '../failure';
 import { findBase } from './base';
 import { type CommandName, type Inputs, readInputs } from './inputs';
 import { trustCheckout } from './ownership';
-import { input, setOutputs, variable } from './runner';
+import { actionInput, requireEnv, setOutputs } from './runner';
 
-export interface Planned {
+export interface PlannedCommand {
   readonly name: CommandName;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -26,16 +26,16 @@ export interface Plan {
   /** `cwd` relative to the workspace; empty if they are the same. */
   readonly folder: string;
   readonly reports: string;
-  readonly commands: readonly Planned[];
+  readonly commands: readonly PlannedCommand[];
   readonly warning: string | undefined;
 }
 
-const compares = ({ name, parsed }: Inputs['commands'][number]): boolean =>
+const usesBaseCommit = ({ name, parsed }: Inputs['commands'][number]): boolean =>
   (name === 'check' || parsed.has('from-tests')) && !parsed.has('write-baseline');
 
 export function writePlan(): void {
-  const inputs = readInputs(input);
-  const [workspace, temporary] = [variable('GITHUB_WORKSPACE'), variable('RUNNER_TEMP')];
+  const inputs = readInputs(actionInput);
+  const [workspace, temporary] = [requireEnv('GITHUB_WORKSPACE'), requireEnv('RUNNER_TEMP')];
   const cwd = path.resolve(workspace, inputs.directory);
   if (!existsSync(cwd) || !statSync(cwd).isDirectory())
     throw new Failure(
@@ -43,10 +43,10 @@ export function writePlan(): void {
     );
   const folder = path.relative(workspace, cwd);
   const gitEnv = trustCheckout(cwd, workspace, temporary);
-  const { commit, warning } = findBase(inputs.commands.some(compares) ? inputs.changedSince : 'none', cwd);
+  const { commit, warning } = findBase(inputs.commands.some(usesBaseCommit) ? inputs.changedSince : 'none', cwd);
   // Give `check` its own cache folder: on a self-hosted runner, the user's also contains other repositories' findings.
   const checkEnv = { XDG_CACHE_HOME: path.join(temporary, `netsplit-cache-${digestOf(folder)}`) };
-  const commands = inputs.commands.map((command): Planned => {
+  const commands = inputs.commands.map((command): PlannedCommand => {
     const { name, parsed } = command;
     const shard = name === 'check' ? '' : inputs.shard;
     const parts = ['netsplit', folder, parsed.has('from-tests') ? `${name}-from-tests` : name, shard.replace('/', '-of-')];
@@ -55,7 +55,7 @@ export function writePlan(): void {
       name,
       args: parsed.args,
       env: { ...gitEnv, ...(name === 'check' && checkEnv) },
-      since: compares(command) ? commit : undefined,
+      since: usesBaseCommit(command) ? commit : undefined,
       shard,
       category,
     };
@@ -66,10 +66,14 @@ export function writePlan(): void {
   writeFileSync(file, JSON.stringify({ cwd, folder, reports, commands, warning } satisfies Plan));
 
   // Cache only the lab's agents. Its builds contain copies of ignored files such as `.env`, and a fork's pull request can read a cache.
-  const agents = path.join(folderOf(process.env), 'lab/agents');
+  const agents = path.join(userCacheFolder(process.env), 'lab/agents');
   const cached = new Set(commands.map(({ name }) => (name === 'check' ? checkEnv.XDG_CACHE_HOME : agents)));
   for (const place of cached) createCacheFolder(place);
-  const identity = digestOf(path.basename(variable('NETSPLIT_BUILD')), variable('GITHUB_JOB'), ...commands.map(({ category }) => category));
+  const identity = digestOf(
+    path.basename(requireEnv('NETSPLIT_BUILD')),
+    requireEnv('GITHUB_JOB'),
+    ...commands.map(({ category }) => category),
+  );
   // Only the first shard saves the build: shards start together, and actions/cache warns in each that finds the key taken.
   const savesBuild = inputs.shard === '' || inputs.shard.startsWith('1/');
   setOutputs({

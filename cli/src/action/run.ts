@@ -2,18 +2,18 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { annotationsOf } from './annotations';
-import { execute, pictureIn, type Result } from './execute';
+import { type CommandResult, drillHtmlPath, execute } from './execute';
 import type { Plan } from './plan';
-import { addSummary, asPlainLog, setOutputs } from './runner';
+import { addSummary, setOutputs, withoutWorkflowCommands } from './runner';
 import { summaryOf } from './summary';
 
 export async function runPlan(plan: Plan): Promise<void> {
   // A cancelled job signals only this process. The lab must still stop its nodes and drop its databases.
   const cancel = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => cancel.abort());
-  const results: Result[] = [];
+  const results: CommandResult[] = [];
   for (const command of plan.commands)
-    if (!cancel.signal.aborted) results.push(await asPlainLog(() => execute(command, plan, cancel.signal)));
+    if (!cancel.signal.aborted) results.push(await withoutWorkflowCommands(() => execute(command, plan, cancel.signal)));
 
   const { shown, leftOut } = annotationsOf(results, plan.warning);
   for (const line of shown) console.log(line);
@@ -25,7 +25,7 @@ export async function runPlan(plan: Plan): Promise<void> {
   setOutputs({
     status: String(cancel.signal.aborted ? 2 : Math.max(...results.map(({ status }) => status))),
     sarif: writeSarif(results, reports),
-    picture: hasDrilled && existsSync(pictureIn(reports)) ? pictureIn(reports) : '',
+    picture: hasDrilled && existsSync(drillHtmlPath(reports)) ? drillHtmlPath(reports) : '',
     reports,
   });
 }
@@ -34,7 +34,7 @@ export async function runPlan(plan: Plan): Promise<void> {
  * Merges the commands' SARIF reports and returns the path, or '' if there are none. Skips a command with status 2: uploading its incomplete
  * report would close alerts that it never checked.
  */
-function writeSarif(results: readonly Result[], reports: string): string {
+function writeSarif(results: readonly CommandResult[], reports: string): string {
   const logs = results.flatMap(({ command, status, report }) => {
     if (status === 2) return [];
     const log: { runs: readonly object[] } = JSON.parse(report('sarif'));

@@ -1,23 +1,27 @@
 /** Renders the job summary. GitHub drops a summary over 1 MiB, so each table and report is truncated to a part of that. */
-import { codeSpan, fenced, proseMarkdown } from '../../../core/text/markdown';
-import { counted } from '../../../core/text/words';
-import type { Result } from './execute';
+import { codeSpan, fencedCodeLines, proseMarkdown } from '../../../core/text/markdown';
+import { countWithNoun } from '../../../core/text/words';
+import type { CommandResult } from './execute';
 import type { Plan } from './plan';
 
-const mostBytes = 100_000;
+const maxSectionBytes = 100_000;
 
-const verdicts = ['passed', 'failed', 'could not run, or could not tell'] as const;
+const verdictsByStatus = ['passed', 'failed', 'could not run, or could not tell'] as const;
 
-export function summaryOf(results: readonly Result[], { folder, warning }: Pick<Plan, 'folder' | 'warning'>, leftOut: number): string {
+export function summaryOf(
+  results: readonly CommandResult[],
+  { folder, warning }: Pick<Plan, 'folder' | 'warning'>,
+  leftOut: number,
+): string {
   return [
     ...(warning ? [proseMarkdown(warning), ''] : []),
     ...results.flatMap((result) => sectionOf(result, folder)),
-    ...(leftOut > 0 ? [`${counted(leftOut, 'annotation')} left out: GitHub shows only ten of each level.`, ''] : []),
+    ...(leftOut > 0 ? [`${countWithNoun(leftOut, 'annotation')} left out: GitHub shows only ten of each level.`, ''] : []),
     '',
   ].join('\n');
 }
 
-function sectionOf({ command: { name, since, shard }, status, problem, report }: Result, folder: string): readonly string[] {
+function sectionOf({ command: { name, since, shard }, status, problem, report }: CommandResult, folder: string): readonly string[] {
   const scope = [
     folder && `In ${codeSpan(folder)}.`,
     shard && `Shard ${shard}.`,
@@ -25,26 +29,26 @@ function sectionOf({ command: { name, since, shard }, status, problem, report }:
   ].filter(Boolean);
   const isUnchecked = status === 0 && name === 'drill' && JSON.parse(report('json') || '{}').summary?.crossed === 0;
   // The report of `check` ends with its most severe findings.
-  const details = shortened(report('pretty'), name === 'check' ? 'end' : 'start');
+  const details = truncateReport(report('pretty'), name === 'check' ? 'end' : 'start');
   return [
-    `## Netsplit ${name}: ${isUnchecked ? 'nothing was checked' : verdicts[status]}`,
+    `## Netsplit ${name}: ${isUnchecked ? 'nothing was checked' : verdictsByStatus[status]}`,
     '',
     ...(scope.length > 0 ? [scope.join(' '), ''] : []),
-    ...(problem ? fenced('text', problem) : []),
-    shortened(report('markdown').replace(/^## .*\n\n/, '')),
+    ...(problem ? fencedCodeLines('text', problem) : []),
+    truncateReport(report('markdown').replace(/^## .*\n\n/, '')),
     '',
-    ...(details.includes('\n') ? ['<details><summary>Report</summary>', '', ...fenced('text', details), '</details>', ''] : []),
+    ...(details.includes('\n') ? ['<details><summary>Report</summary>', '', ...fencedCodeLines('text', details), '</details>', ''] : []),
   ];
 }
 
 /** Drops whole lines to fit `maxSectionBytes`. Always keeps the last line, which has the totals. */
-function shortened(text: string, keep: 'start' | 'end' = 'start'): string {
+function truncateReport(text: string, keep: 'start' | 'end' = 'start'): string {
   const lines = text.trimEnd().split('\n');
   const last = lines.pop()?.slice(0, 2000);
   if (keep === 'end') lines.reverse();
   let bytes = 0;
-  const kept = lines.filter((line) => (bytes += Buffer.byteLength(line) + 1) <= mostBytes);
+  const kept = lines.filter((line) => (bytes += Buffer.byteLength(line) + 1) <= maxSectionBytes);
   const cut = lines.length - kept.length;
-  const shown = [...kept, ...(cut > 0 ? ['', `${counted(cut, 'line')} left out. The log has the whole report.`, ''] : [])];
+  const shown = [...kept, ...(cut > 0 ? ['', `${countWithNoun(cut, 'line')} left out. The log has the whole report.`, ''] : [])];
   return [...(keep === 'end' ? shown.reverse() : shown), last].join('\n');
 }

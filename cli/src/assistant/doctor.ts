@@ -4,18 +4,18 @@ import path from 'node:path';
 import type { Diagnosis } from '../../../doctor/diagnosis';
 import { createDoctor, diagnoseProject } from '../../../doctor/doctor';
 import { probeScript } from '../../../doctor/probe/script';
-import { slashed } from '../../../host/disk';
+import { withForwardSlashes } from '../../../host/disk';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
-import { mistakenForLog, readProject, summariesOf } from '../doctor/project';
+import { findFileMistakenForLog, readProject, summariesOf } from '../doctor/project';
 import { diagnosisText, observationText } from '../doctor/text';
 import { Failure } from '../failure';
 import { projectAt } from '../options/project-argument';
-import { oneLine, plain, printableLines } from '../terminal/text';
+import { noColours, oneLine, printableLines } from '../terminal/text';
 import { openProject } from './project';
-import { inToolWords } from './wording';
+import { rewordForTool } from './wording';
 
 /** The maximum number of causes shown in detail, and of evidence lines per cause. */
-const most = 3;
+const maxDetailedItems = 3;
 
 export async function diagnose(cwd: string, text?: string, file?: string, probe = false): Promise<string> {
   if (probe && (text || file)) throw new Failure('`probe` only returns the script. Pass its output as `text`, in another call.');
@@ -27,37 +27,37 @@ export async function diagnose(cwd: string, text?: string, file?: string, probe 
     const summaries = summariesOf(project.formation).map(
       ({ title, rows }) => `${title}: ${rows.map(({ label, value }) => `${label}: ${value}`).join('; ')}.`,
     );
-    return [...summaries.map(oneLine), briefly(diagnoseProject(project))].join('\n');
+    return [...summaries.map(oneLine), briefDiagnosis(diagnoseProject(project))].join('\n');
   }
   const reader = createDoctor();
   let hasText = text !== undefined && text.trim() !== '';
   if (text !== undefined) reader.push(text);
   if (file !== undefined) {
-    run.mustHold(file);
+    run.assertContains(file);
     reader.open(file);
     hasText = (await streamText(bytesOfFile(path.resolve(cwd, file)), `\`${file}\``, reader.push)) || hasText;
   }
   if (!hasText) throw new Failure('The log is empty.');
-  const root = await run.workspace.projects.rootOf(slashed(cwd));
+  const root = await run.workspace.projects.rootOf(withForwardSlashes(cwd));
   const diagnosis = finishReading(reader, root === undefined ? undefined : await readProject(root, host, run));
-  if (file !== undefined && (await mistakenForLog(diagnosis, [file], cwd)))
+  if (file !== undefined && (await findFileMistakenForLog(diagnosis, [file], cwd)))
     throw new Failure(`\`${file}\` is a file of a project, not a log. To diagnose the project, call \`doctor\` without arguments.`);
-  return briefly(diagnosis);
+  return briefDiagnosis(diagnosis);
 }
 
-function briefly(diagnosis: Diagnosis): string {
+function briefDiagnosis(diagnosis: Diagnosis): string {
   const { causes } = diagnosis;
-  const unknown = diagnosis.unknown.map((line) => inToolWords(line, 'doctor'));
-  if (causes.length === 0) return inToolWords(diagnosisText(diagnosis, plain, false).trimEnd(), 'doctor');
+  const unknown = diagnosis.unknown.map((line) => rewordForTool(line, 'doctor'));
+  if (causes.length === 0) return rewordForTool(diagnosisText(diagnosis, noColours, false).trimEnd(), 'doctor');
   const first = causes
-    .slice(0, most)
+    .slice(0, maxDetailedItems)
     .flatMap(({ title, likelihood, evidence, confirm, fix }, index) => [
       `${index + 1}. ${title}${likelihood ? ` (${likelihood})` : ''}`,
-      ...evidence.slice(0, most).map((observation) => `Evidence: ${observationText(observation, plain)}`),
+      ...evidence.slice(0, maxDetailedItems).map((observation) => `Evidence: ${observationText(observation, noColours)}`),
       `Confirm (${confirm.language === 'sh' ? 'shell' : 'IEx'}${confirm.on ? ` on ${confirm.on}` : ''}): ${confirm.command}`,
-      `If so: ${inToolWords(confirm.shows, 'doctor')}`,
-      `Fix: ${inToolWords(fix, 'doctor')}`,
+      `If so: ${rewordForTool(confirm.shows, 'doctor')}`,
+      `Fix: ${rewordForTool(fix, 'doctor')}`,
     ]);
-  const others = causes.slice(most).map(({ title }) => title);
+  const others = causes.slice(maxDetailedItems).map(({ title }) => title);
   return printableLines([...first, ...(others.length > 0 ? [`Further causes: ${others.join('; ')}.`] : []), ...unknown].join('\n'));
 }

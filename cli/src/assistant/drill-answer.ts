@@ -1,11 +1,11 @@
 /** Formats the JSON of `netsplit drill` as the answer of the MCP tool `drill`. */
-import { shortened } from '../../../core/text/words';
+import { truncateLine } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStep } from '../../../lab/drill/result';
 import type { Place } from '../../../lab/history/place';
 import type { ScriptCall } from '../../../lab/history/script';
 import { withoutMiddle } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
-import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
+import { answerLimits, findingsAndSummary, type JsonLab, truncateLines } from './lab-answer';
 
 export type JsonDrillFailure = Omit<DrillFailure, 'place' | 'steps' | 'possibleCauses'> &
   Place & {
@@ -28,17 +28,17 @@ export function drillAnswer(report: JsonDrills, notes: string): string {
     );
     // After a failure, omit the results of the scripted calls: the failure's steps already include them.
     const returned = (scenarios.some(({ status }) => status === 'failed') ? [] : answers).map(({ line, node, text, outcome, answer }) =>
-      oneLine(`line ${line}, on ${node}: ${shortened(text, 80)} ${outcome} ${shortened(answer, 120)}`),
+      oneLine(`line ${line}, on ${node}: ${truncateLine(text, 80)} ${outcome} ${truncateLine(answer, 120)}`),
     );
     return [
       `${drills.length > 1 ? `${name}: ` : ''}${outcomes}.`,
-      ...capped(remarks, most.lines),
-      ...withoutMiddle(returned, most.steps, String),
-      ...capped(coverage, most.lines),
+      ...truncateLines(remarks, answerLimits.lines),
+      ...withoutMiddle(returned, answerLimits.steps, String),
+      ...truncateLines(coverage, answerLimits.lines),
     ].join('\n');
   });
   const lines = findingsAndSummary(report, notes, ({ drill: failure }) => ({ ...failure, details: drillDetails(failure) }));
-  return printableLines([...lines, ...capped(summaries, most.lines)].join('\n'));
+  return printableLines([...lines, ...truncateLines(summaries, answerLimits.lines)].join('\n'));
 }
 
 export function drillDetails({ scenario, runs, steps, details }: JsonDrillFailure): readonly string[] {
@@ -47,7 +47,7 @@ export function drillDetails({ scenario, runs, steps, details }: JsonDrillFailur
   );
   return [
     `In ${scenario}, ${runs.failed} of ${runs.of} runs:`,
-    ...withoutMiddle(lines, most.steps, String),
-    ...capped(details, most.lines),
+    ...withoutMiddle(lines, answerLimits.steps, String),
+    ...truncateLines(details, answerLimits.lines),
   ];
 }

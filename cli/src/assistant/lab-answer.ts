@@ -1,8 +1,8 @@
 /** Formatting shared by the answers of the MCP tools `race`, `drill` and `verify`. */
 
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { Place } from '../../../lab/history/place';
-import { describeAmounts } from '../lab/text';
+import { describeStatusCounts } from '../lab/text';
 import { oneLine } from '../terminal/text';
 
 export interface JsonLab<Finding> {
@@ -12,7 +12,7 @@ export interface JsonLab<Finding> {
   readonly verdict?: string;
 }
 
-export const most = { findings: 15, withSteps: 3, steps: 16, lines: 8 };
+export const answerLimits = { findings: 15, withSteps: 3, steps: 16, lines: 8 };
 
 /** Formats the findings, errors first, and a summary. `notes` is the command's stderr, which explains an inconclusive run. */
 export function findingsAndSummary<Finding>(
@@ -24,17 +24,17 @@ export function findingsAndSummary<Finding>(
   const texts = sorted.map((finding, index) => {
     const { path, line, message, details } = failureOf(finding);
     const head = `${path}:${line}: ${finding.severity}[${finding.rule}] ${message}`;
-    return [head, ...(index < most.withSteps ? details : [])].map(oneLine).join('\n  ');
+    return [head, ...(index < answerLimits.withSteps ? details : [])].map(oneLine).join('\n  ');
   });
-  const found = findings.length > 0 ? counted(findings.length, 'finding') : 'No findings';
+  const found = findings.length > 0 ? countWithNoun(findings.length, 'finding') : 'No findings';
   const suppressed = summary.suppressed > 0 ? ` (${summary.suppressed} suppressed)` : '';
   return [
-    ...capped(texts, most.findings),
-    verdict ?? `${found}${suppressed}. Scenarios: ${describeAmounts(summary.scenarios ?? {}) || 'none'}.`,
-    ...(notes === '' ? [] : capped(notes.split('\n'), most.lines)),
+    ...truncateLines(texts, answerLimits.findings),
+    verdict ?? `${found}${suppressed}. Scenarios: ${describeStatusCounts(summary.scenarios ?? {}) || 'none'}.`,
+    ...(notes === '' ? [] : truncateLines(notes.split('\n'), answerLimits.lines)),
   ];
 }
 
-export function capped(lines: readonly string[], limit: number): readonly string[] {
+export function truncateLines(lines: readonly string[], limit: number): readonly string[] {
   return lines.length <= limit ? lines : [...lines.slice(0, limit), `… and ${lines.length - limit} more`];
 }

@@ -4,34 +4,34 @@ import type { RequestHandlerExtra } from '@modelcontextprotocol/sdk/shared/proto
 import type { ServerNotification, ServerRequest } from '@modelcontextprotocol/sdk/types.js';
 import { type Request, schemas } from './arguments';
 import { drillAnswer } from './drill-answer';
-import { type Call, runLab } from './lab';
+import { runLab, type ToolCallContext } from './lab';
 import { raceAnswer } from './race-answer';
 import { twoNodesAnswer } from './two-nodes-answer';
 import { verifyAnswer } from './verify-answer';
 
 /** Tells an assistant why it lacks these tools. */
-export const consentNeeded =
+export const consentNeededNotice =
   '`race`, `drill` and `verify` are off, as running code needs the user’s consent. Ask them to set `netsplit.mcp.allowRun` in VS Code, or to restart this server with `--allow-run`.';
 
-const runsCode = { readOnlyHint: false, destructiveHint: true, idempotentHint: false, openWorldHint: true };
+const runsCodeAnnotations = { readOnlyHint: false, destructiveHint: true, idempotentHint: false, openWorldHint: true };
 
 export function registerLabTools(server: McpServer, cwd: string): void {
   // The SDK's transport does not notice that its client has gone.
-  const gone = new AbortController();
-  process.stdin.once('close', () => gone.abort()).once('end', () => gone.abort());
-  process.stdout.on('error', () => gone.abort());
+  const disconnected = new AbortController();
+  process.stdin.once('close', () => disconnected.abort()).once('end', () => disconnected.abort());
+  process.stdout.on('error', () => disconnected.abort());
 
   const handler =
-    <Arguments>(tool: (request: Arguments, call: Call) => Promise<string>) =>
+    <Arguments>(tool: (request: Arguments, call: ToolCallContext) => Promise<string>) =>
     async (request: Arguments, { signal, sendNotification, _meta }: RequestHandlerExtra<ServerRequest, ServerNotification>) => {
       const progressToken = _meta?.progressToken;
       let sent = 0;
       const progress = (message: string) => {
         if (progressToken === undefined) return;
         const params = { progressToken, progress: ++sent, message };
-        sendNotification({ method: 'notifications/progress', params }).catch(() => gone.abort());
+        sendNotification({ method: 'notifications/progress', params }).catch(() => disconnected.abort());
       };
-      const text = await tool(request, { cwd, signal: AbortSignal.any([signal, gone.signal]), progress });
+      const text = await tool(request, { cwd, signal: AbortSignal.any([signal, disconnected.signal]), progress });
       return { content: [{ type: 'text' as const, text }] };
     };
 
@@ -41,7 +41,7 @@ export function registerLabTools(server: McpServer, cwd: string): void {
       description:
         'Runs the user’s code: interleaves calls, and crashes and retries each, on real nodes and a scratch database. Mail and HTTP are real without `offline`. Use it when you suspect a race. Default: all race files.',
       inputSchema: schemas.race,
-      annotations: { title: 'Run the project’s code to find races', ...runsCode },
+      annotations: { title: 'Run the project’s code to find races', ...runsCodeAnnotations },
     },
     handler((request: Request<'race'>, call) => runLab('race', request, call, raceAnswer)),
   );
@@ -52,7 +52,7 @@ export function registerLabTools(server: McpServer, cwd: string): void {
       description:
         'Runs the user’s code: partitions, kills and restarts a real local cluster. Mail and HTTP are real without `offline`. Use it when you suspect a partition or failover bug. Default: all drill files, else all scenarios.',
       inputSchema: schemas.drill,
-      annotations: { title: 'Run the project’s code through partitions and crashes', ...runsCode },
+      annotations: { title: 'Run the project’s code through partitions and crashes', ...runsCodeAnnotations },
     },
     handler((request: Request<'drill'>, call) =>
       request.fromTests ? runLab('drill', request, call, twoNodesAnswer) : runLab('drill', request, call, drillAnswer),
@@ -65,7 +65,7 @@ export function registerLabTools(server: McpServer, cwd: string): void {
       description:
         'Runs the user’s code: race and drill files and tests, before and after your change, for minutes. Mail and HTTP are real without `offline`. Use it when you have a fix. Answers fixed, not fixed, worse or not reproduced.',
       inputSchema: schemas.verify,
-      annotations: { title: 'Run the project’s code before and after a fix', ...runsCode },
+      annotations: { title: 'Run the project’s code before and after a fix', ...runsCodeAnnotations },
     },
     handler((request: Request<'verify'>, call) => runLab('verify', request, call, verifyAnswer)),
   );

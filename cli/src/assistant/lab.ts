@@ -9,10 +9,10 @@ import { text } from 'node:stream/consumers';
 import { Failure } from '../failure';
 import { flagsOf, type LabTool, type Request } from './arguments';
 import { openProject } from './project';
-import { inToolWords, withToolWording } from './wording';
+import { rewordForTool, withToolWording } from './wording';
 
 /** The context of one tool call. Aborting `signal` stops the nodes. */
-export interface Call {
+export interface ToolCallContext {
   readonly cwd: string;
   readonly signal: AbortSignal;
   progress(message: string): void;
@@ -42,13 +42,13 @@ const heartbeatMs = 10_000;
 export async function runLab<Json>(
   tool: LabTool,
   request: Request<LabTool>,
-  { cwd, signal, progress }: Call,
+  { cwd, signal, progress }: ToolCallContext,
   answerOf: (report: Json, notes: string) => string,
 ): Promise<string> {
-  const { mustHold } = await openProject(cwd);
+  const { assertContains: mustHold } = await openProject(cwd);
   const { path: given = '.', files = [], ...settings } = request;
   const args = [tool, ...flagsOf(settings), '--format=events', '--', ...files];
-  const reword = (message: string) => inToolWords(message, tool, request);
+  const reword = (message: string) => rewordForTool(message, tool, request);
   const directory = path.resolve(cwd, given);
   mustHold(given);
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) throw new Failure(`\`${given}\` is not a directory.`);

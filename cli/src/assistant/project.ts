@@ -1,22 +1,22 @@
 /** Opens a workspace for the MCP tools that can read only files inside the project's repository. */
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import type { Unreadable } from '../../../core/workspace/files';
-import { isWithin, upwards } from '../../../host/paths';
+import type { UnreadableEntry } from '../../../core/workspace/files';
+import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
 import { createDisk } from '../files/disk-snapshot';
-import type { Past } from '../git/files-at-commit';
+import type { CommitSnapshot } from '../git/files-at-commit';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 
-const outside: Unreadable = { kind: 'unreadable', reason: 'is outside of the project' };
+const outsideProjectError: UnreadableEntry = { kind: 'unreadable', reason: 'is outside of the project' };
 
 export interface Project extends RunWorkspace {
   /** Throws a Failure for a path that leads out of the project. */
-  mustHold(given: string): void;
+  assertContains(given: string): void;
 }
 
-export async function openProject(cwd: string, past?: Past): Promise<Project> {
-  const root = realpathSync.native(upwards(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd);
+export async function openProject(cwd: string, past?: CommitSnapshot): Promise<Project> {
+  const root = realpathSync.native(selfAndAncestors(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd);
   const holds = (file: string): boolean => {
     try {
       return isWithin(root, realpathSync.native(file));
@@ -28,12 +28,12 @@ export async function openProject(cwd: string, past?: Past): Promise<Project> {
   const disk = createDisk();
   const own = {
     ...disk,
-    list: (directory: string) => (holds(directory) ? disk.list(directory) : outside),
-    read: (file: string) => (holds(file) ? disk.read(file) : outside),
+    list: (directory: string) => (holds(directory) ? disk.list(directory) : outsideProjectError),
+    read: (file: string) => (holds(file) ? disk.read(file) : outsideProjectError),
   };
   return {
     ...(await openWorkspace(cwd, [], { disk: own, past })),
-    mustHold(given) {
+    assertContains(given) {
       if (!holds(path.resolve(cwd, given))) throw new Failure(`\`${given}\` is outside of the project. Pass a path inside it.`);
     },
   };

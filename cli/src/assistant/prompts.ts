@@ -2,7 +2,7 @@
 import type { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import * as z from 'zod/v4';
 import { promptOf, shortMethod, tasks } from '../../../design/assistant/method';
-import { quoted } from '../../../design/assistant/quote';
+import { quoteForPrompt } from '../../../design/assistant/quote';
 
 export const instructions: string = shortMethod;
 
@@ -13,7 +13,7 @@ export function registerPrompts(server: McpServer): void {
     server.registerPrompt(name, { title, description, argsSchema }, (values) => {
       // The value is quoted because users paste logs into it.
       const value = values[argument.name]?.trim();
-      const text = promptOf(task, value && `The ${argument.name}:\n\n${quoted(value)}`);
+      const text = promptOf(task, value && `The ${argument.name}:\n\n${quoteForPrompt(value)}`);
       return { description, messages: [{ role: 'user', content: { type: 'text', text } }] };
     });
   }

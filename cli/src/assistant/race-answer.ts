@@ -1,13 +1,13 @@
 /** Formats the JSON of `netsplit race` as the answer of the MCP tool `race`. */
 
-import { callName, idleRetry } from '../../../core/text/race-calls';
+import { callName, idleRetryLabel } from '../../../core/text/race-calls';
 import type { Place } from '../../../lab/history/place';
-import type { Rejected } from '../../../lab/race/proof/edit';
+import type { RejectedEdit } from '../../../lab/race/proof/edit';
 import type { RaceFailure, ScenarioResult, ShownStep } from '../../../lab/race/result';
 import { unifiedDiff } from '../check/patch';
-import { keptSteps } from '../race/kept-steps';
+import { abbreviateSteps } from '../race/kept-steps';
 import { oneLine, printableLines } from '../terminal/text';
-import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
+import { answerLimits, findingsAndSummary, type JsonLab, truncateLines } from './lab-answer';
 
 type JsonStep = Omit<ShownStep, 'place'> & Partial<Place>;
 
@@ -27,7 +27,7 @@ export interface JsonFix {
   readonly proof?: string;
   readonly caveats?: readonly string[];
   readonly curedBy?: Place;
-  readonly tried: readonly Rejected[];
+  readonly tried: readonly RejectedEdit[];
   readonly withheld?: {
     readonly title: string;
     readonly verdict: string;
@@ -65,8 +65,8 @@ export function raceAnswer(report: JsonRace, notes: string): string {
       ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: raceDetails(race) })),
       ...report.findings.flatMap(({ race }) => (race.fix ? [oneLine(fixLine(race, race.fix)), ...withheldLines(race.fix)] : [])),
       ...patchLines(report),
-      ...capped(passes, most.findings),
-      ...capped(coverage, most.lines + 4),
+      ...truncateLines(passes, answerLimits.findings),
+      ...truncateLines(coverage, answerLimits.lines + 4),
       ...leftOut.map(leftOutLine),
       ...(names.length > 0 ? [`Never exercised: ${names.join(', ')}`] : []),
     ].join('\n'),
@@ -107,8 +107,8 @@ export function raceDetails({ steps, nodes, isRetry, differences }: JsonRaceFail
   });
   return [
     `${isRetry ? 'One call and its retry' : 'Calls a and b'}, on ${nodes === 2 ? 'nodes a and b' : 'one node'}:`,
-    ...keptSteps(lines, steps, most.steps, String),
-    ...(isRetry && !steps.some(({ side }) => side === 'b') ? [`The retry ${idleRetry}.`] : []),
-    ...capped(differences, most.lines),
+    ...abbreviateSteps(lines, steps, answerLimits.steps, String),
+    ...(isRetry && !steps.some(({ side }) => side === 'b') ? [`The retry ${idleRetryLabel}.`] : []),
+    ...truncateLines(differences, answerLimits.lines),
   ];
 }

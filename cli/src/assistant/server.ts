@@ -10,14 +10,14 @@ import { parseArguments } from '../options/arguments';
 import { type Request, schemas, type ToolName } from './arguments';
 import { diagnose } from './doctor';
 import { flags } from './flags';
-import { consentNeeded, registerLabTools } from './lab-tools';
+import { consentNeededNotice, registerLabTools } from './lab-tools';
 import { instructions, registerPrompts } from './prompts';
 import { check, decide, explainRule, reopenDecision, reviewCluster } from './tools';
-import { inToolWords } from './wording';
+import { rewordForTool } from './wording';
 
 declare const NETSPLIT_VERSION: string;
 
-const onlyReads = { readOnlyHint: true, openWorldHint: false };
+const readOnlyAnnotations = { readOnlyHint: true, openWorldHint: false };
 
 /** Rewords a tool's errors. Each tool rewords its own answer, because only it knows which parts are the user's text. */
 function handler<Tool extends ToolName>(tool: Tool, answer: (request: Request<Tool>) => string | Promise<string>) {
@@ -25,7 +25,7 @@ function handler<Tool extends ToolName>(tool: Tool, answer: (request: Request<To
     try {
       return { content: [{ type: 'text' as const, text: await answer(request) }] };
     } catch (error) {
-      throw error instanceof Failure ? new Failure(inToolWords(error.message, tool, request)) : error;
+      throw error instanceof Failure ? new Failure(rewordForTool(error.message, tool, request)) : error;
     }
   };
 }
@@ -34,7 +34,7 @@ function handler<Tool extends ToolName>(tool: Tool, answer: (request: Request<To
 export async function serve(args: readonly string[], transport: Transport = new StdioServerTransport()): Promise<void> {
   const parsed = parseArguments(args, flags);
   const cwd = path.resolve(parsed.positionals[0] ?? '');
-  const consent = parsed.has('allow-run') ? '' : `${consentNeeded}\n\n`;
+  const consent = parsed.has('allow-run') ? '' : `${consentNeededNotice}\n\n`;
   const server = new McpServer({ name: 'netsplit', version: NETSPLIT_VERSION }, { instructions: consent + instructions });
 
   server.registerTool(
@@ -43,7 +43,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
       description:
         'Finds partition, clock and race bugs in distributed Elixir code. Use it after you change code, and when nodes disagree.',
       inputSchema: schemas.check,
-      annotations: { title: 'Check the code', ...onlyReads },
+      annotations: { title: 'Check the code', ...readOnlyAnnotations },
     },
     handler('check', ({ paths, since, noBaseline }) => check(cwd, paths, since, noBaseline)),
   );
@@ -54,7 +54,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
       description:
         'Explains a rule with correct code, or the syntax of race and drill files. Use it when a finding does not say enough to fix it, and before you write such a file.',
       inputSchema: schemas.explain_rule,
-      annotations: { title: 'Explain a rule or a file format', ...onlyReads },
+      annotations: { title: 'Explain a rule or a file format', ...readOnlyAnnotations },
     },
     handler('explain_rule', ({ rule }) => (fileSyntax.has(rule) ? consent : '') + explainRule(rule)),
   );
@@ -64,7 +64,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
     {
       description: 'Reports partition behaviour and split-brain risk of this project. Use it before you change how nodes share state.',
       inputSchema: schemas.review_cluster,
-      annotations: { title: 'Review the cluster', ...onlyReads },
+      annotations: { title: 'Review the cluster', ...readOnlyAnnotations },
     },
     handler('review_cluster', ({ path, evidence }) => reviewCluster(cwd, path, evidence)),
   );
@@ -75,7 +75,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
       description:
         'Recommends where to keep shared state, or which node runs a job: database, Raft, CRDT, lock. Use it before you choose. Answer its next question from the code or ask the user, then call it again.',
       inputSchema: schemas.decide,
-      annotations: { title: 'Recommend a design', ...onlyReads },
+      annotations: { title: 'Recommend a design', ...readOnlyAnnotations },
     },
     handler('decide', ({ full, saved, ...situation }) =>
       saved === undefined ? decide(cwd, situation as Situation, full) : reopenDecision(cwd, saved, situation as Situation, full),
@@ -88,7 +88,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
       description:
         'Ranks the causes of a cluster problem, each with a confirming command and the fix. Use it when nodes do not connect or drop out. Without arguments it reads only the project’s files.',
       inputSchema: schemas.doctor,
-      annotations: { title: 'Diagnose a cluster problem', ...onlyReads },
+      annotations: { title: 'Diagnose a cluster problem', ...readOnlyAnnotations },
     },
     handler('doctor', ({ text, path, probe }) => diagnose(cwd, text, path, probe)),
   );

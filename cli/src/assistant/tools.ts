@@ -1,16 +1,16 @@
 /** Implements the MCP tools `check`, `explain_rule`, `review_cluster` and `decide`. Their answers are kept short. */
 
-import { placesOf } from '../../../core/lint/causes';
+import { mergedFindingsOf } from '../../../core/lint/causes';
 import { explainBriefly } from '../../../core/lint/explain';
 import { labRule } from '../../../core/lint/lab-rules';
 import { explainRetired, retiredRule } from '../../../core/lint/retired';
-import type { Offer } from '../../../core/lint/suggestion';
+import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { documentOf } from '../../../core/review/document';
 import { answersMarkdown, reviewMarkdown } from '../../../core/review/markdown';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
-import { counted } from '../../../core/text/words';
-import { fixAsOffer } from '../../../core/workspace/fixing';
+import { countWithNoun } from '../../../core/text/words';
+import { fixAsSuggestion } from '../../../core/workspace/fixing';
 import { capChoiceText } from '../../../design/decide/cap-choice';
 import { decide as decisionFor } from '../../../design/decide/decide';
 import { situationOf } from '../../../design/decide/project';
@@ -21,88 +21,92 @@ import { nothingFitsMarkdown } from '../../../design/show/answer';
 import { documentMarkdown } from '../../../design/show/document';
 import { reopen } from '../../../design/show/reopen';
 import { type Report, reportOf } from '../../../design/show/report';
-import { slashed } from '../../../host/disk';
+import { withForwardSlashes } from '../../../host/disk';
 import { reviewOf } from '../commands/review';
-import { answersIn, savedAddress } from '../design/answers-file';
+import { loadAnswers, savedDecisionPattern } from '../design/answers-file';
 import { mixProjectAt } from '../design/mix-project';
 import { Failure } from '../failure';
 import { suggestionDiff } from '../format/suggestion-diff';
-import { readPast } from '../git/files-at-commit';
+import { readMergeBaseSnapshot } from '../git/files-at-commit';
 import { fileSyntax } from '../lab/file-syntax';
 import { lintPaths } from '../lint/lint-paths';
 import { projectAt } from '../options/project-argument';
-import { unknownRule } from '../options/rule-levels';
-import { configuredBaselines, withoutKnown } from '../output/baseline';
+import { unknownRuleMessage } from '../options/rule-levels';
+import { configuredBaselines, withoutKnownFindings } from '../output/baseline';
 import { designCommandOf } from '../output/design-command';
 import { describeCoverage, findingsOf, foldedByCause, severities, suggestionsOf } from '../output/report';
 import { oneLine, printableLines } from '../terminal/text';
 import { openProject } from './project';
-import { inToolWords } from './wording';
+import { rewordForTool } from './wording';
 
-const most = 15;
+const maxFindingsPerAnswer = 15;
 
 /** With more findings than this, the answer omits their edits, unless all are in one file. */
-const mostWithEdits = 5;
+const maxFindingsWithEdits = 5;
 
 export async function check(cwd: string, paths: readonly string[] = ['.'], since?: string, noBaseline = false): Promise<string> {
-  const past = since === undefined ? undefined : readPast(since, cwd, paths, `since \`${since}\``);
+  const past = since === undefined ? undefined : readMergeBaseSnapshot(since, cwd, paths, `since \`${since}\``);
   const project = await openProject(cwd, past);
-  paths.forEach(project.mustHold);
+  paths.forEach(project.assertContains);
   const notes: string[] = [];
   const run = await lintPaths(paths, { suggesting: true }, { cwd, note: (message) => notes.push(message) }, project);
   const { before, files, old } = run;
   const coverage = describeCoverage(run).join(', ');
   const withFindings = noBaseline ? [] : before.results.map(({ path }) => path);
-  const compared = withoutKnown(before, old, await configuredBaselines(project.workspace, withFindings, cwd), [], cwd);
+  const compared = withoutKnownFindings(before, old, await configuredBaselines(project.workspace, withFindings, cwd), [], cwd);
   const left = foldedByCause(compared.findings);
   const findings = severities.flatMap((severity) => findingsOf(left).filter(({ finding }) => finding.severity === severity));
-  const showsEdits = findings.length <= mostWithEdits || new Set(findings.map(({ path }) => path)).size === 1;
+  const showsEdits = findings.length <= maxFindingsWithEdits || new Set(findings.map(({ path }) => path)).size === 1;
   const lines = findings.map(({ path, finding }) => {
     const { rule, severity, message } = finding;
-    const [line, ...others] = placesOf(finding).map(({ range }) => positionAt(before.documents.get(path)?.starts ?? [0], range.start).line);
-    const described = (kind: string) => (offer: Offer) => [
-      `  ${kind}: ${oneLine(offer.title)}${kind === 'Fix' ? '' : ` [class: ${offer.class}]`}`,
-      ...(offer.caveat ? [`    ${oneLine(offer.caveat)}`] : []),
-      ...suggestionDiff(offer, path, before.documents).map((changed) => `    ${changed}`),
+    const [line, ...others] = mergedFindingsOf(finding).map(
+      ({ range }) => positionAt(before.documents.get(path)?.starts ?? [0], range.start).line,
+    );
+    const described = (kind: string) => (prepared: PreparedSuggestion) => [
+      `  ${kind}: ${oneLine(prepared.title)}${kind === 'Fix' ? '' : ` [class: ${prepared.class}]`}`,
+      ...(prepared.caveat ? [`    ${oneLine(prepared.caveat)}`] : []),
+      ...suggestionDiff(prepared, path, before.documents).map((changed) => `    ${changed}`),
     ];
     const edits = showsEdits
-      ? [...fixAsOffer(finding).flatMap(described('Fix')), ...suggestionsOf(finding).flatMap(described('Suggestion'))]
+      ? [...fixAsSuggestion(finding).flatMap(described('Fix')), ...suggestionsOf(finding).flatMap(described('Suggestion'))]
       : [];
     const { kind } = designCommandOf(finding) ?? {};
     const design = kind === undefined ? [] : [`  Design: \`decide\` with \`kind: "${kind}"\``];
     const also = others.length > 0 ? [`  Other lines: ${others.join(', ')}`] : [];
     return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...also, ...edits, ...design].join('\n');
   });
-  const none = `No ${since === undefined ? '' : 'new '}findings in ${counted(files, 'file')}${coverage && ` (${coverage})`}.`;
+  const none = `No ${since === undefined ? '' : 'new '}findings in ${countWithNoun(files, 'file')}${coverage && ` (${coverage})`}.`;
   const hasHidden = !showsEdits && findings.some(({ finding }) => finding.fix || suggestionsOf(finding).length > 0);
   const hint = hasHidden ? ['Check one file to get its suggested edits.'] : [];
-  if (compared.known > 0) hint.push(`The baseline hides ${counted(compared.known, 'finding')}; see \`noBaseline\`.`);
-  return [...(lines.length === 0 ? [none] : capped(lines, 'findings')), ...hint, ...capped(notes, 'files')].join('\n');
+  if (compared.known > 0) hint.push(`The baseline hides ${countWithNoun(compared.known, 'finding')}; see \`noBaseline\`.`);
+  return [...(lines.length === 0 ? [none] : truncateList(lines, 'findings')), ...hint, ...truncateList(notes, 'files')].join('\n');
 }
 
-function capped(lines: readonly string[], what: string): readonly string[] {
-  return lines.length <= most ? lines : [...lines.slice(0, most), `${lines.length - most} more ${what}: pass fewer paths to see them.`];
+function truncateList(lines: readonly string[], what: string): readonly string[] {
+  return lines.length <= maxFindingsPerAnswer
+    ? lines
+    : [...lines.slice(0, maxFindingsPerAnswer), `${lines.length - maxFindingsPerAnswer} more ${what}: pass fewer paths to see them.`];
 }
 
 export function explainRule(id: string): string {
   const tool = (['race', 'drill'] as const).find((name) => id.startsWith(`${name}-`)) ?? 'check';
-  return inToolWords(fileSyntax.get(id) ?? rulePage(id), tool);
+  return rewordForTool(fileSyntax.get(id) ?? rulePage(id), tool);
 }
 
 function rulePage(id: string): string {
   const retired = retiredRule(id);
   if (retired) return explainRetired(retired);
   const rule = rules.find((candidate) => candidate.id === id) ?? labRule(id);
-  if (!rule) throw new Failure(unknownRule(id, id, rules));
+  if (!rule) throw new Failure(unknownRuleMessage(id, id, rules));
   return explainBriefly(rule);
 }
 
 export async function reviewCluster(cwd: string, path = '.', evidence = false): Promise<string> {
   const project = await openProject(cwd);
-  project.mustHold(path);
+  project.assertContains(path);
   const review = await reviewOf(await projectAt(path, cwd, project), { cwd, note: () => undefined }, project);
   const document = documentOf(review);
-  return printableLines(inToolWords(evidence ? reviewMarkdown(document, true) : answersMarkdown(document), 'review_cluster'));
+  return printableLines(rewordForTool(evidence ? reviewMarkdown(document, true) : answersMarkdown(document), 'review_cluster'));
 }
 
 /**
@@ -112,39 +116,39 @@ export async function reviewCluster(cwd: string, path = '.', evidence = false): 
 export async function decide(cwd: string, situation: Situation, full = false): Promise<string> {
   const project = await mixProjectAt(cwd);
   const known = { ...(await projectSituation(cwd)), ...situationOf(project) };
-  return decisionText(reportOf(decisionFor(checked(situation), known), project), full);
+  return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), full);
 }
 
 /** Reopens a saved decision (`FILE.md#ID`) and applies `changes` to its answers. `changes` cannot override the saved `kind`. */
 export async function reopenDecision(cwd: string, address: string, changes: Situation, full = false): Promise<string> {
-  const file = savedAddress.exec(address)?.[1];
+  const file = savedDecisionPattern.exec(address)?.[1];
   if (file === undefined) throw new Failure('`saved`: expected a Markdown file and an id, such as project-learnings.md#decision/stock.');
-  (await openProject(cwd)).mustHold(file);
-  const { situations, choices } = answersIn(address, cwd);
+  (await openProject(cwd)).assertContains(file);
+  const { situations, choices } = loadAnswers(address, cwd);
   const project = await mixProjectAt(cwd);
   const texts = situations.flatMap((saved, index) => {
-    const situation = checked({ ...saved, ...changes, ...(saved.kind !== undefined && { kind: saved.kind }) });
+    const situation = validateSituation({ ...saved, ...changes, ...(saved.kind !== undefined && { kind: saved.kind }) });
     const report = reopen(situation, choices?.[index], project);
     return [report.notice ?? [], decisionText(report, full)].flat();
   });
   return printableLines(texts.join('\n\n'));
 }
 
-function checked(situation: Situation): Situation {
+function validateSituation(situation: Situation): Situation {
   const expected = optionError(situation);
   if (expected !== undefined) throw new Failure(`\`option\`: expected ${expected}`);
   return situation;
 }
 
 const decisionText = (report: Report, full: boolean): string =>
-  report.verbatim === undefined ? inToolWords(decisionMarkdown(report, full), 'decide') : decisionMarkdown(report, full);
+  report.verbatim === undefined ? rewordForTool(decisionMarkdown(report, full), 'decide') : decisionMarkdown(report, full);
 
 function decisionMarkdown(report: Report, full: boolean): string {
   if (full || report.verbatim !== undefined) return printableLines(documentMarkdown(report));
   const { decision, selected } = report;
   const { assumed, next } = decision;
   const unfit = nothingFitsMarkdown(decision);
-  if (unfit !== undefined) return next ? `${unfit}\nAsk next: ${asked(next)}` : unfit;
+  if (unfit !== undefined) return next ? `${unfit}\nAsk next: ${formatQuestion(next)}` : unfit;
   const { name, score, why, sentence, guarantee, steps } = selected;
   const others = report.evaluation.options.filter(({ option }) => option !== selected.option).slice(0, 6);
   return [
@@ -158,13 +162,15 @@ function decisionMarkdown(report: Report, full: boolean): string {
     ...sidesOf(selected).map(([side, happens]) => `- ${side}: ${happens}`),
     '',
     ...steps.map((step, index) => `${index + 1}. ${step}`),
-    ...(next ? ['', `Ask next: ${asked(next)} ${assumed.find(({ question }) => question === next.id)?.otherwise ?? ''}`.trimEnd()] : []),
+    ...(next
+      ? ['', `Ask next: ${formatQuestion(next)} ${assumed.find(({ question }) => question === next.id)?.otherwise ?? ''}`.trimEnd()]
+      : []),
   ].join('\n');
 }
 
 async function projectSituation(cwd: string): Promise<Situation> {
   const { projects } = (await openProject(cwd)).workspace;
-  const root = await projects.rootOf(slashed(cwd));
+  const root = await projects.rootOf(withForwardSlashes(cwd));
   const project = root === undefined ? undefined : await projects.factsOf(root);
   if (!project) return {};
   const { dependencies, clusterSize } = project;
@@ -172,6 +178,6 @@ async function projectSituation(cwd: string): Promise<Situation> {
 }
 
 /** Formats a question with its id and choices: "What do you already run? (`runs`: postgres, redis)". */
-function asked({ id, text, choices }: Question): string {
+function formatQuestion({ id, text, choices }: Question): string {
   return `${text} (\`${id}\`${choices ? `: ${choices.map((choice) => choice.id).join(', ')}` : ''})`;
 }

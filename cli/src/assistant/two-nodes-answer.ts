@@ -4,7 +4,7 @@ import type { Place } from '../../../lab/history/place';
 import type { ShownStep, StoreFailure } from '../../../lab/two-nodes/result';
 import { withoutMiddle } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
-import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
+import { answerLimits, findingsAndSummary, type JsonLab, truncateLines } from './lab-answer';
 import { fixLine, type JsonEdits, type JsonFix, patchLines } from './race-answer';
 
 interface JsonFailure extends Place, Pick<StoreFailure, 'message' | 'details' | 'test'> {
@@ -22,7 +22,7 @@ export function twoNodesAnswer(report: JsonTestDrill, notes: string): string {
   return printableLines(
     [
       ...findingsAndSummary(report, notes, ({ twoNodes }) => ({ ...twoNodes, details: detailsOf(twoNodes) })),
-      ...capped(report.coverage, 4 * most.lines),
+      ...truncateLines(report.coverage, 4 * answerLimits.lines),
       ...report.findings.flatMap(({ twoNodes }) => (twoNodes.fix ? oneLine(fixLine(twoNodes, twoNodes.fix)) : [])),
       ...patchLines(report),
     ].join('\n'),
@@ -35,8 +35,8 @@ function detailsOf({ test, steps, details, remedy, hasEdit }: JsonFailure): read
   );
   return [
     `In "${test.name}" (${test.path}:${test.line}):`,
-    ...withoutMiddle(lines, most.steps, String),
-    ...capped(details, most.lines),
+    ...withoutMiddle(lines, answerLimits.steps, String),
+    ...truncateLines(details, answerLimits.lines),
     `Remedy: ${remedy}${hasEdit ? ' `findFixes` tries an edit.' : ''}`,
   ];
 }

@@ -1,10 +1,10 @@
 /** Formats the JSON of `netsplit verify` as the answer of the MCP tool `verify`. */
 import type { Place } from '../../../lab/history/place';
 import type { Check, Reason, Verdict } from '../../../lab/verify/result';
-import { amountsOf, describeAmounts } from '../lab/text';
+import { countByStatus, describeStatusCounts } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
 import { drillDetails, type JsonDrillFailure } from './drill-answer';
-import { capped, most } from './lab-answer';
+import { answerLimits, truncateLines } from './lab-answer';
 import { type JsonRaceFailure, raceDetails } from './race-answer';
 
 interface JsonResult extends Pick<Check, 'status' | 'runs'> {
@@ -30,10 +30,10 @@ export function verifyAnswer(report: JsonVerify, notes: string): string {
     ),
   );
   const defaults = checks.flatMap(({ kind, after }) => (kind === 'default' ? after : []));
-  const amounts = describeAmounts(amountsOf(['failed', 'inconclusive', 'passed'], defaults));
+  const amounts = describeStatusCounts(countByStatus(['failed', 'inconclusive', 'passed'], defaults));
   const failures = checks
     .flatMap(({ kind, before, after }) => (kind === 'default' && before?.status === 'failed' ? [] : after.failures))
-    .slice(0, most.withSteps)
+    .slice(0, answerLimits.withSteps)
     .map((failure) => [
       `${failure.path}:${failure.line}: ${failure.message}`,
       ...('scenario' in failure ? drillDetails(failure) : raceDetails(failure)),
@@ -41,10 +41,10 @@ export function verifyAnswer(report: JsonVerify, notes: string): string {
   return printableLines(
     [
       conclusion,
-      ...capped(reasonLines, most.findings),
-      ...capped(rows, most.findings),
+      ...truncateLines(reasonLines, answerLimits.findings),
+      ...truncateLines(rows, answerLimits.findings),
       amounts && `Default scenarios: ${amounts}.`,
-      tests ? `Tests: ${describeAmounts(tests.after) || 'none'}.` : 'No tests ran.',
+      tests ? `Tests: ${describeStatusCounts(tests.after) || 'none'}.` : 'No tests ran.',
       ...failures.map((lines) => lines.map(oneLine).join('\n  ')),
       notes,
       nextStep(report),

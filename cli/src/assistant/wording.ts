@@ -8,18 +8,18 @@ import { flagOf, schemas, type ToolName, valueOfSwitch } from './arguments';
 const toolOfCommand = new Map((Object.keys(schemas) as ToolName[]).map((tool) => [tool.split('_')[0], tool]));
 
 /** Matches a flag's value in prose. An ordinary lowercase word is not taken as a value, unless it is a scenario name or `none`. */
-const value = String.raw`'[^'\n]*'|(?:${scenarioNames.join('|')}|none)(?![\w-])|(?![a-z]+(?![\w@/-]|\.\w))\w(?:[^\s\x60]*[\w?!])?`;
-const flag = `--[a-z][a-z-]*(?: (?:${value}))?`;
+const flagValuePattern = String.raw`'[^'\n]*'|(?:${scenarioNames.join('|')}|none)(?![\w-])|(?![a-z]+(?![\w@/-]|\.\w))\w(?:[^\s\x60]*[\w?!])?`;
+const flagPattern = `--[a-z][a-z-]*(?: (?:${flagValuePattern}))?`;
 
 /** Code blocks, indented output, strings and code spans are matched whole, so that no flag is found inside them. */
-const piece = new RegExp(
+const flagsOrQuotedTextPattern = new RegExp(
   [
     String.raw`^(\x60{3,})[^]*?^\1`,
     '^ {2}.*',
     String.raw`"(?:[^"\\\n]|\\.)*"`,
     String.raw`\x60[^\x60]*\x60`,
     ', which --(?:format json|verbose) lists',
-    String.raw`(?<![^\s(])(?:netsplit [a-z]+ )?${flag}(?: ${flag})*`,
+    String.raw`(?<![^\s(])(?:netsplit [a-z]+ )?${flagPattern}(?: ${flagPattern})*`,
   ].join('|'),
   'gm',
 );
@@ -28,29 +28,29 @@ const piece = new RegExp(
  * Replaces the commands and flags in `text` with tools and arguments. A flag without a command is taken to belong to `tool`. Strings that
  * the text echoes from `request` are left unchanged.
  */
-export function inToolWords(text: string, tool: ToolName, request: object = {}): string {
+export function rewordForTool(text: string, tool: ToolName, request: object = {}): string {
   const given = Object.values(request)
     .flat()
     .filter((each): each is string => typeof each === 'string' && /--|netsplit /.test(each));
-  return text.replace(piece, (found: string, _fence: unknown, start: number) => {
+  return text.replace(flagsOrQuotedTextPattern, (found: string, _fence: unknown, start: number) => {
     const overlaps = (each: string) =>
       text.slice(Math.max(0, start - each.length + 1), start + found.length + each.length - 1).includes(each);
     if (given.some(overlaps)) return found;
     if (found.startsWith(', which')) return '';
     if (!/^`?(?:--[a-z]|(?:mix )?netsplit\s)/.test(found)) return found;
     const words = found.replace(/^`mix /, '').match(/'[^']*'|[^\s`]+/g) ?? ([] as string[]);
-    if (words[0] === 'netsplit') return callOf(words[1], words.slice(2)) ?? found;
+    if (words[0] === 'netsplit') return describeToolCall(words[1], words.slice(2)) ?? found;
     const own = argumentsOf(tool, words);
     if (own !== undefined) return own;
     // `verify` passes on the advice of the races and drills that it runs.
-    const other = tool === 'verify' ? (callOf('drill', words) ?? callOf('race', words)) : undefined;
+    const other = tool === 'verify' ? (describeToolCall('drill', words) ?? describeToolCall('race', words)) : undefined;
     const isOwnFlag = flagsOfCommands[tool]?.includes(words[0]?.slice(2) ?? '') && 'offline' in schemas[tool].shape;
     return other ?? (isOwnFlag ? `${found} (only on the user’s command line)` : found);
   });
 }
 
 /** Describes a command line as a tool call. Returns undefined if no tool is equivalent. */
-function callOf(command: string | undefined, words: readonly string[]): string | undefined {
+function describeToolCall(command: string | undefined, words: readonly string[]): string | undefined {
   const tool = toolOfCommand.get(command);
   if (!tool) return undefined;
   if (words.length === 0) return `\`${tool}\``;

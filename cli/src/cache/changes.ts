@@ -1,12 +1,12 @@
 /** Finds the changes to a project since its cache was written. */
 
-import { hasMacro, type Macros, type Use } from '../../../core/analysis/sources/macros';
+import { hasUsingMacro, type Macros, type Use } from '../../../core/analysis/sources/macros';
 import type { SourceFile, Sources } from '../../../core/analysis/sources/project-sources';
-import { nothingStored, type Stored } from './stored';
+import { emptyStoredCache, type StoredCache } from './stored';
 
 export interface Changes {
   /** The usable part of the cache: empty if a `use` now expands differently, and without results if a manifest has changed. */
-  readonly stored: Stored;
+  readonly stored: StoredCache;
   /** The Elixir files that are new, different or gone. */
   readonly paths: ReadonlySet<string>;
 }
@@ -20,16 +20,16 @@ export interface Snapshot {
   readonly manifests: string;
 }
 
-export const broughtBy = (macros: Macros, use: Use): string => JSON.stringify(macros.broughtBy(...use) ?? null);
+export const useExpansionJson = (macros: Macros, use: Use): string => JSON.stringify(macros.broughtBy(...use) ?? null);
 
-export function changesSince(stored: Stored, { sources, files, digests, manifests }: Snapshot): Changes {
+export function changesSince(stored: StoredCache, { sources, files, digests, manifests }: Snapshot): Changes {
   const paths = new Set([...digests.keys(), ...stored.files.keys()].filter((path) => digests.get(path) !== stored.files.get(path)?.digest));
-  const isMacro = (path: string): boolean => stored.files.get(path)?.hasMacro || hasMacro(files.get(path)?.text ?? '');
+  const isMacro = (path: string): boolean => stored.files.get(path)?.hasMacro || hasUsingMacro(files.get(path)?.text ?? '');
   if (
     stored.uses.length > 0 &&
     [...paths].some(isMacro) &&
-    stored.uses.some(([use, brought]) => broughtBy(sources.macros, use) !== brought)
+    stored.uses.some(([use, brought]) => useExpansionJson(sources.macros, use) !== brought)
   )
-    return { stored: nothingStored, paths: new Set(digests.keys()) };
+    return { stored: emptyStoredCache, paths: new Set(digests.keys()) };
   return { stored: stored.manifests === manifests ? stored : { ...stored, results: new Map() }, paths };
 }

@@ -1,6 +1,6 @@
 /** SHA-256 digests for file contents, and a fast hash for the answers to recorded queries. */
 import { createHash } from 'node:crypto';
-import { step } from '../../../core/elixir/step-budget';
+import { countSteps } from '../../../core/elixir/step-budget';
 
 /** In hex digits, so 128 bits. */
 export const digestLength = 32;
@@ -15,26 +15,26 @@ export function digestOf(...parts: readonly (string | Uint8Array)[]): string {
 export type Hash = readonly [number, number];
 
 /** The running state of `hashOf`. Module state is safe here: `hashOf` only reads data, so it is never re-entered. */
-let [high, low] = [0, 0];
+let [hashHigh, hashLow] = [0, 0];
 
 /**
  * Hashes plain data by content. A run hashes tens of thousands of small values, for which serialising and SHA-256 take several times as
  * long.
  */
 export function hashOf(data: unknown): Hash {
-  high = 0x6a09e667;
-  low = 0x3c6ef372;
-  add(data);
-  return [high, low];
+  hashHigh = 0x6a09e667;
+  hashLow = 0x3c6ef372;
+  hashValue(data);
+  return [hashHigh, hashLow];
 }
 
 /**
  * Mixes a header (kind and size) and then the text into the hash. The header is negative, so it cannot equal a character code. The loop
  * calls no helper, because `check` runs with V8's inlining off.
  */
-function mix(kind: number, size: number, text: string): void {
-  let a = high;
-  let b = low;
+function mixIntoHash(kind: number, size: number, text: string): void {
+  let a = hashHigh;
+  let b = hashLow;
   for (let at = -1; at < text.length; at++) {
     const unit = at < 0 ? ~(size * 8 + kind) : text.charCodeAt(at);
     a = Math.imul(a ^ unit, 0x9e3779b1);
@@ -42,34 +42,34 @@ function mix(kind: number, size: number, text: string): void {
     b = Math.imul(b ^ unit, 0x85ebca77);
     b ^= b >>> 13;
   }
-  high = a;
-  low = b;
+  hashHigh = a;
+  hashLow = b;
 }
 
-function addAll(kind: number, items: readonly unknown[]): void {
-  step();
-  mix(kind, items.length, '');
-  for (let at = 0; at < items.length; at++) add(items[at]);
+function hashItems(kind: number, items: readonly unknown[]): void {
+  countSteps();
+  mixIntoHash(kind, items.length, '');
+  for (let at = 0; at < items.length; at++) hashValue(items[at]);
 }
 
-function add(value: unknown): void {
-  if (typeof value === 'string') mix(0, value.length, value);
+function hashValue(value: unknown): void {
+  if (typeof value === 'string') mixIntoHash(0, value.length, value);
   else if (typeof value === 'function') throw new Error('A function has no hash.');
-  else if (Array.isArray(value)) addAll(2, value);
-  else if (value instanceof Map || value instanceof Set) addAll(3, [...value]);
-  else if (typeof value === 'object' && value !== null && !(value instanceof RegExp)) addFields(value);
+  else if (Array.isArray(value)) hashItems(2, value);
+  else if (value instanceof Map || value instanceof Set) hashItems(3, [...value]);
+  else if (typeof value === 'object' && value !== null && !(value instanceof RegExp)) hashFields(value);
   else {
     const text = String(value);
-    mix(1, text.length, text);
+    mixIntoHash(1, text.length, text);
   }
 }
 
-function addFields(value: object): void {
-  step();
-  mix(4, 0, '');
+function hashFields(value: object): void {
+  countSteps();
+  mixIntoHash(4, 0, '');
   for (const key in value) {
-    mix(5, key.length, key);
-    add(value[key as keyof object]);
+    mixIntoHash(5, key.length, key);
+    hashValue(value[key as keyof object]);
   }
-  mix(6, 0, '');
+  mixIntoHash(6, 0, '');
 }

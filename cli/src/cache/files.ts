@@ -6,14 +6,14 @@ import { readRegularFile } from '../../../host/disk';
 import { writeFile } from '../files/atomic-write';
 import type { Host } from '../terminal/host';
 import { digestLength, digestOf } from './digest';
-import type { Stored } from './stored';
-import { folderOf, removeOldest } from './user-folder';
+import type { StoredCache } from './stored';
+import { removeOldest, userCacheFolder } from './user-folder';
 
 /** No method throws: a missing, full or read-only home directory only causes cache misses. */
 export interface CacheFiles {
-  read(key: string): Stored | undefined;
+  read(key: string): StoredCache | undefined;
   /** Replaces the file atomically. With concurrent runs, the last write wins. */
-  write(key: string, stored: Stored): void;
+  write(key: string, stored: StoredCache): void;
   /** Removes the oldest cache files. Keeps all that this run used, even beyond the usual limit. */
   evict(): void;
 }
@@ -21,11 +21,11 @@ export interface CacheFiles {
 const maxSize = 256 * 1024 * 1024;
 
 /** Cache folders of earlier versions, which are deleted. */
-const formerFolders = ['runs', 'summaries'];
+const legacyFolders = ['runs', 'summaries'];
 
 export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>): CacheFiles {
   let build: string | undefined;
-  const sealOf = (key: string, content: Buffer): string =>
+  const checksumOf = (key: string, content: Buffer): string =>
     digestOf((build ??= digestOf(process.version, readFileSync(program))), key, content);
   const used = new Set<string>();
   let written: string | undefined;
@@ -33,22 +33,22 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
     read(key) {
       used.add(digestOf(key));
       try {
-        const bytes = readRegularFile(path.join(folderOf(env), 'check', digestOf(key)), digestLength + maxSize);
+        const bytes = readRegularFile(path.join(userCacheFolder(env), 'check', digestOf(key)), digestLength + maxSize);
         if ('kind' in bytes) return undefined;
         const content = bytes.subarray(digestLength);
-        return bytes.toString('latin1', 0, digestLength) === sealOf(key, content) ? deserialize(content) : undefined;
+        return bytes.toString('latin1', 0, digestLength) === checksumOf(key, content) ? deserialize(content) : undefined;
       } catch {
         return undefined;
       }
     },
     write(key, stored) {
       try {
-        const bytes = serializeAfter(digestLength, stored);
+        const bytes = serializeAtOffset(digestLength, stored);
         if (bytes.length > digestLength + maxSize) return;
-        bytes.write(sealOf(key, bytes.subarray(digestLength)), 'latin1');
-        const named = path.join(folderOf(env), 'check');
+        bytes.write(checksumOf(key, bytes.subarray(digestLength)), 'latin1');
+        const named = path.join(userCacheFolder(env), 'check');
         if (mkdirSync(named, { recursive: true, mode: 0o700 }) !== undefined)
-          for (const former of formerFolders) rmSync(path.join(folderOf(env), former), { recursive: true, force: true });
+          for (const former of legacyFolders) rmSync(path.join(userCacheFolder(env), former), { recursive: true, force: true });
         const folder = realpathSync(named);
         writeFile(path.join(folder, digestOf(key)), bytes, 'anything', folder, 0o600);
         written = folder;
@@ -70,7 +70,7 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
  * Serialises the cache after `free` bytes reserved for the checksum. Prepending it later would copy the whole buffer at the peak of memory
  * use.
  */
-function serializeAfter(free: number, stored: Stored): Buffer {
+function serializeAtOffset(free: number, stored: StoredCache): Buffer {
   const serializer = new DefaultSerializer();
   serializer.writeRawBytes(Buffer.alloc(free));
   serializer.writeHeader();

@@ -1,7 +1,7 @@
 /** The incremental cache of `netsplit check`: only results that an edit can affect are recomputed. See `docs/contributing/analysis.md`. */
 import type { CacheFiles } from './files';
 import { createProjectCache, type ProjectCache } from './project';
-import { nothingStored } from './stored';
+import { emptyStoredCache } from './stored';
 
 export interface Cache {
   /** Returns the cache of the project at `root`. Pass undefined for the files outside any project. */
@@ -17,7 +17,7 @@ export function openCache(files: CacheFiles, cwd: string): Cache {
   const keyOf = (root: string | undefined): string => (root === undefined ? `files seen from ${cwd}` : `project ${root}`);
   return {
     of(root) {
-      const cache = open.get(keyOf(root)) ?? createProjectCache(files.read(keyOf(root)) ?? nothingStored);
+      const cache = open.get(keyOf(root)) ?? createProjectCache(files.read(keyOf(root)) ?? emptyStoredCache);
       open.set(keyOf(root), cache);
       return cache;
     },

@@ -1,10 +1,10 @@
 /** Wraps a linter so that it returns cached results while they are valid. */
 
-import type { Slot } from '../../../core/analysis/sources/source-file';
+import type { CacheSlot } from '../../../core/analysis/sources/source-file';
 import type { LintFinding, LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import type { ReadProblem } from '../../../core/text/problem';
-import type { FileLinter, Job, LintJob } from '../lint/file-linter';
+import type { FileJob, FileLinter, LintJob } from '../lint/file-linter';
 import type { Cache } from './index';
 
 type StoredFinding = Omit<LintFinding, 'rule'> & { readonly rule: string };
@@ -20,7 +20,7 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
   const restored = (findings: readonly StoredFinding[]): readonly LintFinding[] =>
     findings.map((each) => ({ ...each, rule: ruleOf(each.rule) }));
 
-  const cached = <Value>(job: Omit<Job, 'project'>, kind: string, key: string, work: () => Value): Value =>
+  const cached = <Value>(job: Omit<FileJob, 'project'>, kind: string, key: string, work: () => Value): Value =>
     cache.of(job.settings.root).remember(slotOf(job, kind, key), work);
 
   /** With `--changed-since`, findings are not cached: reads of the old version of the project are not recorded. */
@@ -48,18 +48,18 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
   };
 }
 
-const slotOf = ({ settings: { root, path, file }, text }: Omit<Job, 'project'>, kind: string, key: string): Slot => ({
+const slotOf = ({ settings: { root, path, file }, text }: Omit<FileJob, 'project'>, kind: string, key: string): CacheSlot => ({
   path: root === undefined ? file : path,
   text,
   kind,
   key,
 });
 
-const findingsSlot = (job: LintJob): Slot =>
+const findingsSlot = (job: LintJob): CacheSlot =>
   slotOf(
     job,
-    job.offering ? 'findings with suggestions' : 'findings',
-    [job.settings.identity(), job.offering?.width, job.usesFixes, ...job.candidates.map(({ id }) => id)].join(),
+    job.suggestionScope ? 'findings with suggestions' : 'findings',
+    [job.settings.identity(), job.suggestionScope?.width, job.usesFixes, ...job.candidates.map(({ id }) => id)].join(),
   );
 
 /** Returns undefined if a rule crashed, so that the result is not cached and every run reports the crash. */

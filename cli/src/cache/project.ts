@@ -4,42 +4,42 @@
  */
 
 import { questionNamed } from '../../../core/analysis/sources/file-queries';
-import { hasMacro } from '../../../core/analysis/sources/macros';
-import type { Derive, Recorder, Slot, SourceFile } from '../../../core/analysis/sources/source-file';
+import { hasUsingMacro } from '../../../core/analysis/sources/macros';
+import type { CacheSlot, Derive, Recorder, SourceFile } from '../../../core/analysis/sources/source-file';
 import { onceFor } from '../../../core/elixir/facts';
 import { withBudget } from '../../../core/elixir/step-budget';
-import { type FileRead, memoOf, noteRead, type Read, type SearchRead, unrecorded } from '../../../core/incremental/reads';
+import { type FileRead, memoOf, noteRead, type Read, type SearchRead, withoutRecording } from '../../../core/incremental/reads';
 import { ruleBudget } from '../../../core/lint/linter';
-import { broughtBy, changesSince, type Snapshot } from './changes';
+import { changesSince, type Snapshot, useExpansionJson } from './changes';
 import { digestOf, type Hash, hashOf } from './digest';
 import { decode, encode } from './encoding';
 import { emptyGraph, type ReadId, searchAt, writeGraph } from './graph';
-import type { Result, Stored, StoredFile } from './stored';
+import type { CachedResult, StoredCache, StoredFile } from './stored';
 import { createValidation } from './validation';
 
 export interface ProjectCache extends Recorder {
   /** Whether there are no results from earlier runs. */
   readonly isEmpty: boolean;
   /** Returns the cached value, or undefined if it is missing or stale. */
-  find<Value>(slot: Slot): Value | undefined;
+  find<Value>(slot: CacheSlot): Value | undefined;
   /**
    * Runs `work` and records its reads. `toKeep` converts the result to the plain data that `find` returns in later runs, or to undefined to
    * cache nothing.
    */
-  compute<Answer>(slot: Slot, work: () => Answer, toKeep: (answer: Answer) => unknown): Answer;
+  compute<Answer>(slot: CacheSlot, work: () => Answer, toKeep: (answer: Answer) => unknown): Answer;
   /** Returns the data to save for the next run, or undefined if the cache file should stay as it is. */
-  toStore(): Stored | undefined;
+  toStore(): StoredCache | undefined;
 }
 
-const derivedData = 'derived';
+const derivedDataQuestion = 'derived';
 
 /** Sentinel hashes for a read of a missing file, and for a read that failed. No later answer equals the second. */
-const [noFile, unknown]: readonly [Hash, Hash] = [
+const [missingFileHash, failedReadHash]: readonly [Hash, Hash] = [
   [0, 0],
   [0, 1],
 ];
 
-export function createProjectCache(before: Stored): ProjectCache {
+export function createProjectCache(before: StoredCache): ProjectCache {
   /** Replaced by its usable part in `attach`. Until then files are linted in isolation, and their results have no dependencies. */
   let stored = before;
   let snapshot: Snapshot | undefined;
@@ -47,9 +47,9 @@ export function createProjectCache(before: Stored): ProjectCache {
   let validation = createValidation(emptyGraph, changed, new Map(), () => undefined);
   let storedSearches = new Map<string, SearchRead>();
   /** Whether the project has changed during the run, which disables reading and writing the cache. */
-  let isEnded = false;
+  let isDisabled = false;
 
-  const results = new Map<string, Map<string, Result<Read>>>();
+  const results = new Map<string, Map<string, CachedResult<Read>>>();
   /**
    * Interned file reads, by question, path and argument. Nested maps avoid building and hashing a joined key for each of the many reads.
    */
@@ -70,12 +70,12 @@ export function createProjectCache(before: Stored): ProjectCache {
   const encodedOf = (path: string, name: string): Uint8Array | undefined =>
     derived.get(path)?.get(name) ?? (changed.has(path) ? undefined : stored.files.get(path)?.derived.get(name));
 
-  const isOwn = (source: SourceFile): boolean => !isEnded && snapshot?.files.get(source.path) === source;
+  const isOwn = (source: SourceFile): boolean => !isDisabled && snapshot?.files.get(source.path) === source;
 
   function answerTo({ path, question, argument }: FileRead): Hash | undefined {
     const source = snapshot?.files.get(path);
-    if (!source) return noFile;
-    if (question !== derivedData) return hashOf(questionNamed(question)?.ask(source, argument));
+    if (!source) return missingFileHash;
+    if (question !== derivedDataQuestion) return hashOf(questionNamed(question)?.ask(source, argument));
     const derive = derives.get(argument);
     return derive && hashOf(source.derived(derive));
   }
@@ -84,7 +84,7 @@ export function createProjectCache(before: Stored): ProjectCache {
   function safeAnswerTo(read: FileRead): Hash | undefined {
     let answer: Hash | undefined;
     try {
-      withBudget(ruleBudget, () => void (answer = unrecorded(() => answerTo(read))));
+      withBudget(ruleBudget, () => void (answer = withoutRecording(() => answerTo(read))));
     } catch {
       return undefined;
     }
@@ -92,27 +92,27 @@ export function createProjectCache(before: Stored): ProjectCache {
   }
 
   function note(path: string, question: string, argument: string): void {
-    const ofFile = tableAt(tableAt(reads, question), path);
+    const ofFile = getOrCreateTable(getOrCreateTable(reads, question), path);
     let read = ofFile.get(argument);
     if (!read) ofFile.set(argument, (read = { question, argument, path }));
     noteRead(read);
   }
 
   /** The text and digest of every file seen in this run, by path. */
-  const met = new Map<string, readonly [text: string, digest: string]>();
+  const textDigests = new Map<string, readonly [text: string, digest: string]>();
   function digestOfText(path: string, text: string): string {
-    if (met.get(path)?.[0] !== text) met.set(path, [text, digestOf(text)]);
-    return met.get(path)?.[1] as string;
+    if (textDigests.get(path)?.[0] !== text) textDigests.set(path, [text, digestOf(text)]);
+    return textDigests.get(path)?.[1] as string;
   }
-  const keyOf = ({ path, text, key }: Slot): string => `${digestOfText(path, text)} ${hashOf(key)}`;
+  const keyOf = ({ path, text, key }: CacheSlot): string => `${digestOfText(path, text)} ${hashOf(key)}`;
 
   /** Returns the results of this run, plus the stored ones that are still valid. */
-  function currentResults(): ReadonlyMap<string, ReadonlyMap<string, Result<Read | ReadId>>> {
-    const all = new Map<string, Map<string, Result<Read | ReadId>>>(results);
+  function currentResults(): ReadonlyMap<string, ReadonlyMap<string, CachedResult<Read | ReadId>>> {
+    const all = new Map<string, Map<string, CachedResult<Read | ReadId>>>(results);
     for (const [path, kinds] of stored.results) {
-      if (changed.has(path) || !met.has(path)) continue;
+      if (changed.has(path) || !textDigests.has(path)) continue;
       const holding = [...kinds].filter(([kind, { read }]) => !results.get(path)?.has(kind) && validation.holds(read));
-      all.set(path, new Map<string, Result<Read | ReadId>>([...holding, ...(results.get(path) ?? [])]));
+      all.set(path, new Map<string, CachedResult<Read | ReadId>>([...holding, ...(results.get(path) ?? [])]));
     }
     return all;
   }
@@ -122,7 +122,7 @@ export function createProjectCache(before: Stored): ProjectCache {
     if (old && !derived.has(path)) return old;
     return {
       digest: digestOfText(path, text),
-      hasMacro: hasMacro(text),
+      hasMacro: hasUsingMacro(text),
       derived: new Map([...(old?.derived ?? []), ...(derived.get(path) ?? [])]),
     };
   }
@@ -130,8 +130,8 @@ export function createProjectCache(before: Stored): ProjectCache {
   const cache: ProjectCache = {
     isEmpty: before.results.size === 0,
     attach(sources, texts) {
-      isEnded = snapshot !== undefined;
-      if (isEnded) return;
+      isDisabled = snapshot !== undefined;
+      if (isDisabled) return;
       const files = new Map([...texts.keys()].flatMap((path) => sources.at(path) ?? []).map((source) => [source.path, source]));
       const manifests = [...texts].flatMap(([path, text]) => (files.has(path) ? [] : `${path} ${digestOfText(path, text)}`));
       snapshot = {
@@ -147,9 +147,9 @@ export function createProjectCache(before: Stored): ProjectCache {
       );
     },
     note: (path, { name }, argument) => note(path, name, argument),
-    noteDerived: ({ path }, derive) => note(path, derivedData, nameOf(derive)),
+    noteDerived: ({ path }, derive) => note(path, derivedDataQuestion, nameOf(derive)),
     search(search, argument, find) {
-      if (isEnded || !snapshot) return find();
+      if (isDisabled || !snapshot) return find();
       const { files } = snapshot;
       const key = search + argument;
       let known = searches.get(key);
@@ -169,32 +169,32 @@ export function createProjectCache(before: Stored): ProjectCache {
       if (encoded) return decode(encoded);
       const data = make();
       try {
-        tableAt(derived, source.path).set(name, encode(data));
+        getOrCreateTable(derived, source.path).set(name, encode(data));
       } catch {
         // The data cannot be serialised, so each run derives it again.
       }
       return data;
     },
-    find<Value>(slot: Slot) {
-      const result = isEnded ? undefined : stored.results.get(slot.path)?.get(slot.kind);
+    find<Value>(slot: CacheSlot) {
+      const result = isDisabled ? undefined : stored.results.get(slot.path)?.get(slot.kind);
       return result && result.key === keyOf(slot) && validation.holds(result.read) ? (result.value as Value) : undefined;
     },
     compute(slot, work, toKeep) {
       const { answer, read } = memoOf(work);
       const value = toKeep(answer);
-      if (value !== undefined) tableAt(results, slot.path).set(slot.kind, { key: keyOf(slot), value, read });
+      if (value !== undefined) getOrCreateTable(results, slot.path).set(slot.kind, { key: keyOf(slot), value, read });
       return answer;
     },
     remember: (slot, work) => cache.find(slot) ?? cache.compute(slot, work, (value) => value),
     toStore() {
-      if (isEnded || (results.size === 0 && derived.size === 0 && changed.size === 0)) return undefined;
-      const graph = writeGraph(stored.graph, (read) => safeAnswerTo(read) ?? unknown);
-      const all = new Map<string, Map<string, Result>>();
+      if (isDisabled || (results.size === 0 && derived.size === 0 && changed.size === 0)) return undefined;
+      const graph = writeGraph(stored.graph, (read) => safeAnswerTo(read) ?? failedReadHash);
+      const all = new Map<string, Map<string, CachedResult>>();
       for (const [path, kinds] of currentResults())
         for (const [kind, { key, value, read }] of kinds)
-          tableAt(all, path).set(kind, { key, value, read: read === undefined ? read : graph.add(read) });
+          getOrCreateTable(all, path).set(kind, { key, value, read: read === undefined ? read : graph.add(read) });
       const { sources, files = new Map<string, SourceFile>(), manifests = '' } = snapshot ?? {};
-      const asked = sources?.macros.uses().map((use) => [use, broughtBy(sources.macros, use)] as const) ?? [];
+      const asked = sources?.macros.uses().map((use) => [use, useExpansionJson(sources.macros, use)] as const) ?? [];
       return {
         files: new Map([...files].map(([path, source]) => [path, currentFile(path, source)])),
         manifests,
@@ -207,7 +207,7 @@ export function createProjectCache(before: Stored): ProjectCache {
   return cache;
 }
 
-function tableAt<Item>(tables: Map<string, Map<string, Item>>, path: string): Map<string, Item> {
+function getOrCreateTable<Item>(tables: Map<string, Map<string, Item>>, path: string): Map<string, Item> {
   let table = tables.get(path);
   if (!table) tables.set(path, (table = new Map()));
   return table;

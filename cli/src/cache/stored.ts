@@ -4,7 +4,7 @@ import type { Use } from '../../../core/analysis/sources/macros';
 import { emptyGraph, type Graph, type ReadId } from './graph';
 
 /** Invariant: every result and read is valid for the versions in `files`. */
-export interface Stored {
+export interface StoredCache {
   /** The Elixir files, by path. */
   readonly files: ReadonlyMap<string, StoredFile>;
   /** A digest of all non-Elixir files. Nearly every result depends on them, so reads of them are not recorded. */
@@ -12,7 +12,7 @@ export interface Stored {
   /** The expansion of each `use`, as JSON. All analysis of a file depends on these. */
   readonly uses: readonly (readonly [use: Use, brought: string])[];
   /** The cached results, by file path and then by kind. */
-  readonly results: ReadonlyMap<string, ReadonlyMap<string, Result>>;
+  readonly results: ReadonlyMap<string, ReadonlyMap<string, CachedResult>>;
   readonly graph: Graph;
 }
 
@@ -23,11 +23,11 @@ export interface StoredFile {
   readonly derived: ReadonlyMap<string, Uint8Array>;
 }
 
-export interface Result<Read = ReadId> {
+export interface CachedResult<Read = ReadId> {
   /** Covers every input of the result other than `read`, such as the file's text and settings. */
   readonly key: string;
   readonly value: unknown;
   readonly read: Read | undefined;
 }
 
-export const nothingStored: Stored = { files: new Map(), manifests: '', uses: [], results: new Map(), graph: emptyGraph };
+export const emptyStoredCache: StoredCache = { files: new Map(), manifests: '', uses: [], results: new Map(), graph: emptyGraph };

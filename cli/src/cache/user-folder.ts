@@ -15,7 +15,7 @@ export function removeOldest(folder: string, names: RegExp, inUse: ReadonlySet<s
 }
 
 /** Returns Netsplit's folder in the platform's cache directory. */
-export function folderOf(env: Host['env']): string {
+export function userCacheFolder(env: Host['env']): string {
   if (env.XDG_CACHE_HOME && path.isAbsolute(env.XDG_CACHE_HOME)) return path.join(env.XDG_CACHE_HOME, 'netsplit');
   if (process.platform === 'win32' && env.LOCALAPPDATA) return path.join(env.LOCALAPPDATA, 'netsplit');
   return path.join(homedir(), process.platform === 'darwin' ? 'Library/Caches' : '.cache', 'netsplit');

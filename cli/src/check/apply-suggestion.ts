@@ -2,14 +2,14 @@
 import path from 'node:path';
 import type { LintFinding } from '../../../core/lint/linter';
 import { applyEdits } from '../../../core/text/positions';
-import { counted } from '../../../core/text/words';
-import { fixAsOffer } from '../../../core/workspace/fixing';
-import { slashed } from '../../../host/disk';
+import { countWithNoun } from '../../../core/text/words';
+import { fixAsSuggestion } from '../../../core/workspace/fixing';
+import { withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import { writeFixed } from '../files/write-fixed';
 import { suggestionDiff } from '../format/suggestion-diff';
 import { type LintRequest, lintTargets } from '../lint/lint-targets';
-import { type Parsed, wholeNumber } from '../options/arguments';
+import { type ParsedArguments, readIntegerFlag } from '../options/arguments';
 import { designCommandOf } from '../output/design-command';
 import { findingsOf, regionOf, suggestionsOf } from '../output/report';
 import type { Host } from '../terminal/host';
@@ -17,13 +17,13 @@ import { oneLine } from '../terminal/text';
 import { type Change, patchOf } from './patch';
 
 /** Reads `--choice`, the 1-based index of the edit to apply. */
-export function readChoice(parsed: Parsed): number | undefined {
-  return wholeNumber(parsed, 'choice', { most: 9999 });
+export function readChoice(parsed: ParsedArguments): number | undefined {
+  return readIntegerFlag(parsed, 'choice', { most: 9999 });
 }
 
-type Edited = Change & { readonly before: string };
+type EditedFile = Change & { readonly before: string };
 
-interface Wanted {
+interface ApplyOptions {
   readonly line: number;
   readonly choice: number | undefined;
   /** Prints a patch, and writes nothing. */
@@ -31,7 +31,7 @@ interface Wanted {
 }
 
 /** Writes one fix or suggestion for a line, and prints what it changed. `request` has the file as its only target. */
-export async function applySuggestion(request: LintRequest, { line, choice, diff }: Wanted, host: Host): Promise<void> {
+export async function applySuggestion(request: LintRequest, { line, choice, diff }: ApplyOptions, host: Host): Promise<void> {
   const { before } = await lintTargets({ ...request, fixing: 'none', suggesting: true });
   const shown = request.targets[0]?.shown ?? '';
   const place = `${shown}:${line}`;
@@ -42,46 +42,46 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
   const findings = editable.filter((one) => one.line === line).map(({ finding }) => finding);
   const suggestions = findings.flatMap(suggestionsOf);
   // Fixes come last, so that the number of a suggestion does not depend on them.
-  const offers = [...suggestions, ...findings.flatMap(fixAsOffer)];
-  const preferred = suggestions[0]?.class === 'template' ? (offers[suggestions.length] ?? offers[0]) : offers[0];
-  const offer = choice === undefined ? preferred : offers[choice - 1];
-  if (offers.length === 0) {
+  const choices = [...suggestions, ...findings.flatMap(fixAsSuggestion)];
+  const preferred = suggestions[0]?.class === 'template' ? (choices[suggestions.length] ?? choices[0]) : choices[0];
+  const chosen = choice === undefined ? preferred : choices[choice - 1];
+  if (choices.length === 0) {
     const here = inFile.find((one) => one.line === line);
-    if (here) throw new Failure(`the finding at ${place} has no edit. ${remedyInWords(here.finding)}`);
+    if (here) throw new Failure(`the finding at ${place} has no edit. ${adviceFor(here.finding)}`);
     const lines = [...new Set(editable.map((one) => one.line))];
     const others = lines.length > 0 ? `Lines of this file that have one: ${lines.join(', ')}.` : 'No other line of this file has one.';
     throw new Failure(`no finding at ${place} has a fix or a suggestion. ${others}`);
   }
-  const kind = offers.length === suggestions.length ? 'suggestion' : 'edit';
-  if (!offer) throw new Failure(`\`--choice ${choice}\`: ${place} has only ${counted(offers.length, kind)}.`);
+  const kind = choices.length === suggestions.length ? 'suggestion' : 'edit';
+  if (!chosen) throw new Failure(`\`--choice ${choice}\`: ${place} has only ${countWithNoun(choices.length, kind)}.`);
 
-  const changes = [...new Set(offer.edits.map((edit) => edit.path ?? shown))].map((file): Edited => {
-    const target = { file: slashed(path.resolve(host.cwd, file)), shown: file };
+  const changes = [...new Set(chosen.edits.map((edit) => edit.path ?? shown))].map((file): EditedFile => {
+    const target = { file: withForwardSlashes(path.resolve(host.cwd, file)), shown: file };
     const source = request.disk.read(target.file);
     if (source.kind !== 'text') throw new Failure(`${file}: cannot be read: ${source.reason}.`);
-    const edits = offer.edits.filter((edit) => (edit.path ?? shown) === file);
+    const edits = chosen.edits.filter((edit) => (edit.path ?? shown) === file);
     return { target, before: source.text, after: applyEdits(source.text, edits), encoding: source.encoding };
   });
-  if (offer.caveat) host.note(oneLine(offer.caveat));
+  if (chosen.caveat) host.note(oneLine(chosen.caveat));
   if (diff) {
     host.stdout.write(changes.map((change) => patchOf(change, host, 'Remove `--diff` to apply the edit.')).join(''));
   } else {
-    write(changes, host);
-    host.stdout.write(`${suggestionDiff(offer, shown, before.documents).join('\n')}\n`);
+    writeEditedFiles(changes, host);
+    host.stdout.write(`${suggestionDiff(chosen, shown, before.documents).join('\n')}\n`);
   }
-  host.note(oneLine(`${diff ? 'would apply' : 'applied'}: ${offer.title}`));
-  for (const [index, other] of offers.entries()) {
-    if (other !== offer) host.note(oneLine(`not applied (--choice ${index + 1}): ${other.title}`));
+  host.note(oneLine(`${diff ? 'would apply' : 'applied'}: ${chosen.title}`));
+  for (const [index, other] of choices.entries()) {
+    if (other !== chosen) host.note(oneLine(`not applied (--choice ${index + 1}): ${other.title}`));
   }
 }
 
-function remedyInWords(finding: LintFinding): string {
+function adviceFor(finding: LintFinding): string {
   const design = designCommandOf(finding);
   const example = `For a corrected example, run \`netsplit explain ${finding.rule.id}\`.`;
   return oneLine([finding.message, example, ...(design ? [`To compare designs, run \`${design.command}\`.`] : [])].join(' '));
 }
 
-function write(changes: readonly Edited[], host: Host): void {
+function writeEditedFiles(changes: readonly EditedFile[], host: Host): void {
   const written: string[] = [];
   for (const { target, before, after, encoding } of changes) {
     try {

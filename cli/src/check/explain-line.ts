@@ -1,28 +1,28 @@
 /** `--why PATH:LINE`: explains why a line has its findings, or has none. */
 
 import { type CallSite, callSiteOf, libraryOf, placeOf, stepAt, summaryAround } from '../../../core/analysis/calls/call-graph';
-import { type Entry, entriesOf, entriesOfFunction, lifetimeOf } from '../../../core/analysis/processes/entry-points';
+import { entryPointsOf, entryPointsOfFunction, lifetimeOf, type ProcessEntryPoint } from '../../../core/analysis/processes/entry-points';
 import { type Code, codeAround } from '../../../core/analysis/summaries/project-code';
 import type { FileFacts } from '../../../core/elixir/facts';
-import type { Doing } from '../../../core/libraries/library';
-import type { Related } from '../../../core/lint/rule';
+import type { LibraryEffect } from '../../../core/libraries/library';
+import type { RelatedPlace } from '../../../core/lint/rule';
 import { startedOnDemand } from '../../../core/project/on-demand';
 import type { ProjectFacts } from '../../../core/project/project';
 import { isOnOneNode } from '../../../core/project/single';
 import { placeOfClusterName } from '../../../core/project/usage/cluster-names';
 import { lessonAt } from '../../../core/teach/teach';
 import { lineAt, lineStarts, type Range } from '../../../core/text/positions';
-import { createLinter, type Linted } from '../../../core/workspace/linting';
+import { createLinter, type LintedFile } from '../../../core/workspace/linting';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
-import { placeOfRelated } from '../lint/collect-results';
+import { resolveRelatedPath } from '../lint/collect-results';
 import type { Target } from '../lint/find-targets';
 import { type LintRequest, lintTargets } from '../lint/lint-targets';
 import { documentOf, lineRange } from '../output/report';
 import { nearMissesAt } from './near-misses';
 
 /** Parses a location such as `lib/a.ex:12`. */
-export function readLine(value: string, flag = '--why'): { readonly file: string; readonly line: number } {
+export function parsePathAndLine(value: string, flag = '--why'): { readonly file: string; readonly line: number } {
   const [, file, line] = /^(.+?):(\d{1,9})(?::\d+)?$/.exec(value) ?? [];
   if (file === undefined || Number(line) < 1)
     throw new Failure(`\`${flag} ${value}\`: expected PATH:LINE, such as \`lib/my_app/cache.ex:12\`.`);
@@ -44,12 +44,12 @@ export async function explainLine(request: LintRequest, line: number, note: (mes
   return said;
 }
 
-function explain(target: Target, line: number, linted: Linted, { cwd, disk, rules, workspace, lowered = [] }: LintRequest): string {
+function explain(target: Target, line: number, linted: LintedFile, { cwd, disk, rules, workspace, lowered = [] }: LintRequest): string {
   const { text, result, project, facts } = linted;
   const starts = lineStarts(text);
   const isHere = ({ range }: { readonly range: Range }): boolean => lineAt(starts, range.start) + 1 === line;
-  const place = (one: Pick<Related, 'path' | 'range'>): string => {
-    const file = placeOfRelated(one, target);
+  const place = (one: Pick<RelatedPlace, 'path' | 'range'>): string => {
+    const file = resolveRelatedPath(one, target);
     const source = disk.read(file);
     return `${relativePath(cwd, file)}:${source.kind === 'text' ? lineAt(lineStarts(source.text), one.range.start) + 1 : 1}`;
   };
@@ -86,16 +86,16 @@ function explain(target: Target, line: number, linted: Linted, { cwd, disk, rule
   const [site] = here.flatMap((e) => (e.kind === 'call' && callSiteOf(file, e)) || []);
   const fn = here[0] && summaryAround(file, here[0]);
   const code = codeAround(file, project);
-  const entries = site ? entriesOf(code, site) : fn ? entriesOfFunction(code, fn) : [];
+  const entries = site ? entryPointsOf(code, site) : fn ? entryPointsOfFunction(code, fn) : [];
   const runners = entries
-    .slice(0, mostShown)
+    .slice(0, maxEntriesShown)
     .flatMap((entry) => [
-      runnerOf(entry),
-      ...[...startsOf(file, entry, project), ...entry.through.map((call) => callOf(code, call))].map(
+      describeEntryPoint(entry),
+      ...[...processStartSites(file, entry, project), ...entry.through.map((call) => describeCall(code, call))].map(
         (one) => `  ${place(one)}: ${one.message}`,
       ),
     ]);
-  if (entries.length > mostShown) runners.push(`And ${entries.length - mostShown} more.`);
+  if (entries.length > maxEntriesShown) runners.push(`And ${entries.length - maxEntriesShown} more.`);
   const lessons = here.flatMap((e) => lessonAt(file, (e.kind === 'call' ? e.callee : e.range).start, project)?.text ?? []);
   const hovers = [...new Set(lessons)].map((lesson) => `Hover: ${lesson.replace(/\n+/g, '\n  ')}`);
   if (explained.size > 0 || (near.length > 0 && looked.length === 0) || near.some(({ finding }) => finding))
@@ -112,9 +112,9 @@ function explain(target: Target, line: number, linted: Linted, { cwd, disk, rule
 }
 
 /** The maximum number of entry points to list for a line. */
-const mostShown = 5;
+const maxEntriesShown = 5;
 
-function runnerOf(entry: Entry): string {
+function describeEntryPoint(entry: ProcessEntryPoint): string {
   const { module, name, arity, path, behaviour } = entry.function;
   if (name === '') return `Reached from ${path}, outside of any function.`;
   const by = `${module}.${name}/${arity}`;
@@ -126,7 +126,11 @@ function runnerOf(entry: Entry): string {
 }
 
 /** Returns the places that start or register a callback's process, each with a note on which nodes run it. */
-function startsOf(file: FileFacts, { kind, function: fn }: Entry, project: ProjectFacts | undefined): readonly Related[] {
+function processStartSites(
+  file: FileFacts,
+  { kind, function: fn }: ProcessEntryPoint,
+  project: ProjectFacts | undefined,
+): readonly RelatedPlace[] {
   if (!project || kind !== 'callback') return [];
   const name = placeOfClusterName(file, project.code, fn.module);
   if (name) return [{ ...name, message: 'it has a cluster-wide name, so it runs once, on any node' }];
@@ -145,13 +149,16 @@ function startsOf(file: FileFacts, { kind, function: fn }: Entry, project: Proje
   ];
 }
 
-const circumstances: Partial<Record<Doing, string>> = { 'runs on other nodes': 'on another node', transaction: 'in a transaction' };
+const callContextPhrases: Partial<Record<LibraryEffect, string>> = {
+  'runs on other nodes': 'on another node',
+  transaction: 'in a transaction',
+};
 
-function callOf(code: Code, site: CallSite): Related {
+function describeCall(code: Code, site: CallSite): RelatedPlace {
   const { calls, under } = stepAt(site);
   const how = under.flatMap((name) => {
     const library = libraryOf(code, { calls: name });
-    return name === 'catch' ? 'and catches exits' : ((library && circumstances[library.does]) ?? []);
+    return name === 'catch' ? 'and catches exits' : ((library && callContextPhrases[library.does]) ?? []);
   });
   return { ...placeOf(site), message: ['calls', calls, ...how.reverse()].join(' ') };
 }

@@ -19,7 +19,7 @@ export function mutationsOf({ exprs, text }: FileFacts, line: Range): readonly M
   const needed = new Set(
     exprs.flatMap((e) => ((e.kind === 'fn' || e.kind === 'case') && e.clauses.length === 1 ? e.clauses[0]?.range : [])),
   );
-  const all = exprs.flatMap((e) => [...partsOf(e, text).map((range) => removal(text, range)), ...weakeningsOf(e, text)]);
+  const all = exprs.flatMap((e) => [...removableRanges(e, text).map((range) => removalMutation(text, range)), ...weakeningsOf(e, text)]);
   return nearestFirst(
     all.filter(({ range }) => !needed.has(range)),
     line,
@@ -30,7 +30,7 @@ export function mutationsOf({ exprs, text }: FileFacts, line: Range): readonly M
 export function wordMutationsOf(text: string, line: Range): readonly Mutation[] {
   const words = [...text.slice(line.start, line.end).matchAll(/\S+/g)];
   const ranges = words.map(({ 0: word, index }) => ({ start: line.start + index, end: line.start + index + word.length }));
-  return [...ranges, line].map((range) => removal(text, range));
+  return [...ranges, line].map((range) => removalMutation(text, range));
 }
 
 function nearestFirst(mutations: readonly Mutation[], line: Range): readonly Mutation[] {
@@ -38,10 +38,10 @@ function nearestFirst(mutations: readonly Mutation[], line: Range): readonly Mut
   return [...mutations].sort(({ range: a }, { range: b }) => distanceOf(a) - distanceOf(b) || a.end - a.start - (b.end - b.start));
 }
 
-const removal = (text: string, range: Range): Mutation => ({
+const removalMutation = (text: string, range: Range): Mutation => ({
   range,
-  change: `without ${quoted(text, range)}`,
-  apply: () => blanked(text, range),
+  change: `without ${quoteCode(text, range)}`,
+  apply: () => blankWithComma(text, range),
 });
 
 /** Replaces a construct by its weaker form: a branch without its condition, `>=` for `>`, the wall clock for the monotonic one. */
@@ -63,20 +63,20 @@ function weakeningsOf(e: Expr, text: string): readonly Mutation[] {
       const [start, end] = [(statements[0] ?? branch).range.start, (statements.at(-1) ?? branch).range.end];
       return {
         range: e.condition.range,
-        change: `without the condition ${quoted(text, e.condition.range)}`,
-        apply: () => spaces(spaces(text, { start: e.range.start, end: start }), { start: end, end: e.range.end }),
+        change: `without the condition ${quoteCode(text, e.condition.range)}`,
+        apply: () => blankRange(blankRange(text, { start: e.range.start, end: start }), { start: end, end: e.range.end }),
       };
     });
 }
 
-function quoted(text: string, { start, end }: Range): string {
+function quoteCode(text: string, { start, end }: Range): string {
   const code = text.slice(start, Math.min(end, start + 200)).trim();
   const shown = /^.{0,80}/.exec(code)?.[0];
   return `\`${shown}${shown === code ? '' : ' …'}\``;
 }
 
 /** Returns the ranges that a mutation may remove: statements, clauses, guards, operands, pipeline steps, list items and options. */
-function partsOf(e: Expr, text: string): readonly Range[] {
+function removableRanges(e: Expr, text: string): readonly Range[] {
   switch (e.kind) {
     case 'clause':
       return e.guard ? [e.range, { start: text.lastIndexOf('when', e.guard.range.start), end: e.guard.range.end }] : [e.range];
@@ -99,13 +99,13 @@ function partsOf(e: Expr, text: string): readonly Range[] {
 }
 
 /** Replaces a part and its separating comma by spaces. */
-function blanked(text: string, part: Range): string {
+function blankWithComma(text: string, part: Range): string {
   let { start, end } = part;
   const before = text.slice(0, start).trimEnd();
   if (text[end] === ',' && !/^(?:\|>|&&|(?:[-+]|and|when)\s)/.test(text.slice(start, end))) end++;
   else if (before.endsWith(',')) start = before.length - 1;
-  return spaces(text, { start, end });
+  return blankRange(text, { start, end });
 }
 
-const spaces = (text: string, { start, end }: Range): string =>
+const blankRange = (text: string, { start, end }: Range): string =>
   text.slice(0, start) + text.slice(start, end).replace(/[^\r\n]/g, ' ') + text.slice(end);

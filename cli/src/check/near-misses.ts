@@ -3,18 +3,18 @@
  * with one piece of the code removed or weakened, until it reports the line.
  */
 
-import { depth } from '../../../core/analysis/calls/call-graph';
-import { isBeside, roleOf } from '../../../core/analysis/sources/file-role';
+import { maxCallDepth } from '../../../core/analysis/calls/call-graph';
+import { isTestOrScript, roleOf } from '../../../core/analysis/sources/file-role';
 import { type FileFacts, functionsIn } from '../../../core/elixir/facts';
 import { emptyConfiguration } from '../../../core/lint/configuration';
 import { isEnabled, type LintFinding, type LintOptions, lint, lintProject } from '../../../core/lint/linter';
 import { createPrefilter } from '../../../core/lint/prefilter';
-import type { Finding, Related, Rule, Unparsed } from '../../../core/lint/rule';
+import type { Finding, RelatedPlace, Rule, UnparsedFile } from '../../../core/lint/rule';
 import { levelOf } from '../../../core/lint/severity';
-import { asDeclared } from '../../../core/project/evidence';
+import { withClusterSetting } from '../../../core/project/evidence';
 import { contains, overlaps, type Range } from '../../../core/text/positions';
-import { counted } from '../../../core/text/words';
-import type { Linted } from '../../../core/workspace/linting';
+import { countWithNoun } from '../../../core/text/words';
+import type { LintedFile } from '../../../core/workspace/linting';
 import { type Mutation, mutationsOf, wordMutationsOf } from './mutations';
 
 export interface NearMiss {
@@ -22,11 +22,11 @@ export interface NearMiss {
   /** The finding that the rule would report. Absent if no trial produced one. */
   readonly finding?: Finding;
   readonly reason: string;
-  readonly place?: Pick<Related, 'path' | 'range'> | undefined;
+  readonly place?: Pick<RelatedPlace, 'path' | 'range'> | undefined;
 }
 
-export interface Inquiry {
-  readonly linted: Linted;
+export interface NearMissQuery {
+  readonly linted: LintedFile;
   readonly line: Range;
   /** The rules whose result on the line is not explained yet. */
   readonly rules: readonly Rule[];
@@ -44,15 +44,15 @@ interface Trial extends Pick<NearMiss, 'reason' | 'place'> {
 }
 
 /** Each trial analyses the project again, so their number is limited. */
-const [maxParts, maxFiles] = [40, 10];
+const [maxMutations, maxFiles] = [40, 10];
 
-export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
+export function nearMissesAt(inquiry: NearMissQuery): readonly NearMiss[] {
   const { linted, line, ran } = inquiry;
   if (linted.settings.subject !== 'elixir') return nearMissesInManifest(inquiry);
   const file = linted.facts();
   const rules = inquiry.rules.filter((rule) => !rule.last);
   const scope = scopeOf(file, line);
-  const misses = rules.flatMap((rule) => stoppedByLinter(inquiry, rule, scope) ?? []);
+  const misses = rules.flatMap((rule) => nearMissFromLinter(inquiry, rule, scope) ?? []);
   const isOpen = (rule: Rule): boolean => isEnabled(rule, linted.settings) && misses.every((miss) => miss.rule !== rule);
   const prefilter = createPrefilter(rules);
   const written = prefilter(file.text);
@@ -66,7 +66,7 @@ export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
     const triggered = isOnLine ? prefilter(trial.texts.get(file.path) ?? '').filter((rule) => !written.includes(rule)) : [];
     const asked = [...new Set([...tried, ...triggered])].filter(isOpen);
     for (const finding of asked.length > 0 ? findingsAfter(trial, linted, asked) : []) {
-      if ((isOnLine || touches(finding, scope)) && (trial.path || isNew(finding, known)) && isOpen(finding.rule))
+      if ((isOnLine || findingOverlaps(finding, scope)) && (trial.path || isNew(finding, known)) && isOpen(finding.rule))
         misses.push({ rule: finding.rule, finding, reason: trial.reason, place: trial.place });
     }
   }
@@ -83,16 +83,16 @@ export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
 /**
  * Removes each word of the line in turn. New findings in any file count: a word in a script may prevent one in the Dockerfile that runs it.
  */
-function nearMissesInManifest({ linted: { project, settings, text }, line, rules }: Inquiry): readonly NearMiss[] {
+function nearMissesInManifest({ linted: { project, settings, text }, line, rules }: NearMissQuery): readonly NearMiss[] {
   if (!project) return [];
   const findingsWith = (texts: Trial['texts'], asked: readonly Rule[]) =>
-    [...lintProject(asDeclared(project.supposing(texts), settings.cluster), asked).findings.values()]
+    [...lintProject(withClusterSetting(project.supposing(texts), settings.cluster), asked).findings.values()]
       .flatMap((byRule) => [...byRule].flatMap(([rule, findings]) => findings.map((finding) => ({ ...finding, rule }))))
       .filter(({ silencedBy, strict }) => !silencedBy && (!strict || settings.strict));
   const open = new Set(rules.filter((rule) => rule.checkProject && isEnabled(rule, settings)));
   const known = findingsWith(new Map(), [...open]);
   return wordMutationsOf(text, line)
-    .slice(0, maxParts)
+    .slice(0, maxMutations)
     .flatMap((mutation) => {
       const { texts, reason, place } = trialOf(settings.path, mutation);
       const added = findingsWith(texts, [...open]).filter((finding) => isNew(finding, known));
@@ -100,21 +100,21 @@ function nearMissesInManifest({ linted: { project, settings, text }, line, rules
     });
 }
 
-type Placed = Pick<LintFinding, 'rule' | 'range'>;
+type RuleAndRange = Pick<LintFinding, 'rule' | 'range'>;
 
-const isNew = ({ rule, range }: Placed, known: readonly Placed[]): boolean =>
+const isNew = ({ rule, range }: RuleAndRange, known: readonly RuleAndRange[]): boolean =>
   !known.some((other) => other.rule === rule && overlaps(other.range, range));
 
 /** Names the part of a rule's triggers that the file does not meet. */
-function whySkipped(rule: Rule, { text, project }: Linted): string {
+function whySkipped(rule: Rule, { text, project }: LintedFile): string {
   if (!project || createPrefilter([rule])(text).length === 0) return 'The file lacks the keywords that trigger it.';
   let hops: number | undefined;
-  const reaches: Unparsed['reaches'] = (_, limits) => {
-    hops = limits?.hops ?? depth;
+  const reaches: UnparsedFile['reaches'] = (_, limits) => {
+    hops = limits?.hops ?? maxCallDepth;
     return true;
   };
   return rule.triggers.when?.({ text, reaches }, project) && hops !== undefined
-    ? `No function of this file reaches the operations that it needs within ${counted(hops, 'call')}.`
+    ? `No function of this file reaches the operations that it needs within ${countWithNoun(hops, 'call')}.`
     : `The file or the project does not meet its precondition: see \`netsplit explain ${rule.id}\`.`;
 }
 
@@ -125,7 +125,7 @@ function scopeOf(file: FileFacts, line: Range): Range {
   return [...clauses, ...calls].find((range) => overlaps(range, line)) ?? line;
 }
 
-function touches({ range, alsoAt = range, related = [] }: Finding, at: Range): boolean {
+function findingOverlaps({ range, alsoAt = range, related = [] }: Finding, at: Range): boolean {
   return [range, alsoAt, ...related.flatMap((place) => (place.path ? [] : place.range))].some((each) => overlaps(each, at));
 }
 
@@ -133,12 +133,12 @@ function touches({ range, alsoAt = range, related = [] }: Finding, at: Range): b
  * Checks whether the linter held back a finding: runs the rule alone, enabled, in the strict profile and ignoring its triggers, and returns
  * which of these made the difference.
  */
-function stoppedByLinter({ linted, line, ran }: Inquiry, rule: Rule, scope: Range): NearMiss | undefined {
+function nearMissFromLinter({ linted, line, ran }: NearMissQuery, rule: Rule, scope: Range): NearMiss | undefined {
   const { settings, result, gate } = linted;
   const failure = result.failures.find((each) => each.rule === rule);
   if (failure) return { rule, reason: `The rule did not finish on this file: ${String(failure.error)}` };
   const nearest = <Found extends Finding & { readonly rule: Rule }>(all: readonly Found[]): Found | undefined =>
-    [line, scope].flatMap((at) => all.filter((each) => each.rule === rule && touches(each, at)))[0];
+    [line, scope].flatMap((at) => all.filter((each) => each.rule === rule && findingOverlaps(each, at)))[0];
   const elsewhere = nearest([...result.findings, ...result.suppressed]);
   if (elsewhere) return { rule, reason: 'Its finding is here.', place: { range: elsewhere.range } };
 
@@ -155,8 +155,9 @@ function stoppedByLinter({ linted, line, ran }: Inquiry, rule: Rule, scope: Rang
   if (isOff && (settings.isConfigured(rule) || !rule.strict)) return because('The configuration turns the rule off.');
   if (isOff || (finding.strict && !settings.strict)) return because('Only the strict profile reports it: pass `--strict`.');
   if (!ran.includes(rule)) return because(whySkipped(rule, linted));
-  const others = [...result.findings, ...result.suppressed].filter((other) => touches(other, scope));
-  const winner = others.find((other) => rule.yieldsTo?.includes(other.rule.id)) ?? others.find((other) => touches(other, finding.range));
+  const others = [...result.findings, ...result.suppressed].filter((other) => findingOverlaps(other, scope));
+  const winner =
+    others.find((other) => rule.yieldsTo?.includes(other.rule.id)) ?? others.find((other) => findingOverlaps(other, finding.range));
   return winner && because(`It yields to ${winner.rule.id}, which covers the same defect.`, { range: winner.range });
 }
 
@@ -166,9 +167,9 @@ const trialOf = (path: string, { range, change, apply }: Mutation): Trial => ({
   place: { range },
 });
 
-function* trialsFor({ linted, line, parsed }: Inquiry, scope: Range): Iterable<Trial> {
+function* trialsFor({ linted, line, parsed }: NearMissQuery, scope: Range): Iterable<Trial> {
   const file = linted.facts();
-  if (isBeside(file.path)) {
+  if (isTestOrScript(file.path)) {
     const path = 'lib/netsplit_why.ex';
     const reason = `By its path this file is a ${roleOf(file.path)}. The same code would be reported in \`lib\`.`;
     yield {
@@ -181,7 +182,7 @@ function* trialsFor({ linted, line, parsed }: Inquiry, scope: Range): Iterable<T
     };
   }
   const mutations = mutationsOf(file, line).filter(({ range }) => !contains(range, scope));
-  for (const mutation of mutations.slice(0, maxParts)) yield trialOf(file.path, mutation);
+  for (const mutation of mutations.slice(0, maxMutations)) yield trialOf(file.path, mutation);
   const others = [...new Set(parsed)].filter((path) => path !== file.path && !path.endsWith('mix.exs') && linted.project?.sources.at(path));
   for (const path of others.slice(-maxFiles)) {
     const place = { path, range: { start: 0, end: 0 } };
@@ -189,9 +190,9 @@ function* trialsFor({ linted, line, parsed }: Inquiry, scope: Range): Iterable<T
   }
 }
 
-function findingsAfter(trial: Trial, { settings, gate, project: real, facts }: Linted, rules: readonly Rule[]): readonly LintFinding[] {
+function findingsAfter(trial: Trial, { settings, gate, project: real, facts }: LintedFile, rules: readonly Rule[]): readonly LintFinding[] {
   const { texts, path = settings.path } = trial;
-  const project = real && asDeclared(real.supposing(texts), settings.cluster);
+  const project = real && withClusterSetting(real.supposing(texts), settings.cluster);
   const file = (project?.sources ?? gate.sources).of(path, texts.get(path) ?? facts().text).facts();
   const options: LintOptions = { ...gate.options, rules, context: { ...gate.options.context, ...(project && { project }) } };
   return file.broken ? [] : lint(file, options).findings;

@@ -4,11 +4,18 @@ import path from 'node:path';
 import { limits } from '../../../core/text/limits';
 import { Failure } from '../failure';
 import { type FormatName, formatNames } from '../format/formats';
-import type { Fixing } from '../lint/lint-targets';
-import { type Flags, formatOf, type Parsed, refuseTogether, requireWith, wholeNumber } from '../options/arguments';
+import type { FixMode } from '../lint/lint-targets';
+import {
+  type Flags,
+  formatOf,
+  type ParsedArguments,
+  readIntegerFlag,
+  rejectConflictingFlags,
+  requireCompanionFlag,
+} from '../options/arguments';
 import { pathsOf } from '../options/project-argument';
-import { flagsAndStatus, lintProgressOf, sharedFlags } from '../options/shared-flags';
-import { type Reporting, readReporting } from '../output/destinations';
+import { flagsAndExitStatusHelp, lintProgressOf, sharedFlags } from '../options/shared-flags';
+import { type ReportOptions, readReportOptions } from '../output/destinations';
 import type { Host } from '../terminal/host';
 
 const ownFlags: Flags = {
@@ -40,9 +47,9 @@ const ownFlags: Flags = {
   'no-cache': { help: 'neither read nor write the cache' },
 };
 
-const shared = sharedFlags(formatNames, 'pretty on a terminal or GitHub, else concise');
+const commonFlags = sharedFlags(formatNames, 'pretty on a terminal or GitHub, else concise');
 
-export const flags: Flags = { ...ownFlags, ...shared };
+export const flags: Flags = { ...ownFlags, ...commonFlags };
 
 export const help = `Lint Elixir files.
 
@@ -52,7 +59,7 @@ PATH is a file or a directory (default: the working directory). In directories, 
 and files that configure how a project runs: vm.args, env.sh, Dockerfiles, fly.toml and YAML. It skips deps, _build,
 node_modules, .elixir_ls and whatever .gitignore excludes. Files named on the command line are always linted.
 
-${flagsAndStatus(ownFlags, shared)}
+${flagsAndExitStatusHelp(ownFlags, commonFlags)}
 
 Examples:
   netsplit check
@@ -68,10 +75,10 @@ Examples:
   git show HEAD:lib/a.ex | netsplit check --stdin-filename lib/a.ex -
 `;
 
-export interface Options extends Reporting {
+export interface Options extends ReportOptions {
   readonly paths: readonly string[];
   readonly format: FormatName;
-  readonly fixing: Fixing;
+  readonly fixing: FixMode;
   readonly diff: boolean;
   /** The number of threads. Undefined to choose automatically. */
   readonly jobs: number | undefined;
@@ -79,34 +86,34 @@ export interface Options extends Reporting {
   progress(done: number, total: number): void;
 }
 
-export function readOptions(parsed: Parsed, host: Host): Options {
+export function readOptions(parsed: ParsedArguments, host: Host): Options {
   const diff = parsed.has('diff');
-  if (!parsed.has('apply-suggestion')) requireWith(parsed, 'unsafe-fixes', ['fix', 'diff']);
+  if (!parsed.has('apply-suggestion')) requireCompanionFlag(parsed, 'unsafe-fixes', ['fix', 'diff']);
   if (diff && parsed.has('format'))
     throw new Failure('`--diff` prints changes instead of a report. Remove `--format`, or use `--output-file`.');
   if (parsed.has('changed-since') && parsed.positionals.includes('-'))
     throw new Failure('`--changed-since` cannot be combined with standard input.');
   if (parsed.has('changed-since') && parsed.has('write-baseline'))
     throw new Failure('`--write-baseline` needs the findings of all files. Remove `--changed-since`.');
-  requireWith(parsed, 'choice', ['apply-suggestion']);
-  refuseTogether(parsed, 'apply-suggestion', ['fix', 'why', 'changed-since', 'format']);
-  for (const given of parsed.positionals) refuseLine(given, host.cwd);
+  requireCompanionFlag(parsed, 'choice', ['apply-suggestion']);
+  rejectConflictingFlags(parsed, 'apply-suggestion', ['fix', 'why', 'changed-since', 'format']);
+  for (const given of parsed.positionals) rejectPathWithLine(given, host.cwd);
   const unsafe = parsed.has('unsafe-fixes');
   return {
-    ...readReporting(parsed, host, 'check'),
+    ...readReportOptions(parsed, host, 'check'),
     paths: pathsOf(parsed),
     // Avoid `concise` on GitHub: the problem matchers of erlef/setup-beam treat each of its lines as an error, unless it is a warning.
     format: formatOf(parsed, formatNames, host.stdout.isTTY || host.env.GITHUB_ACTIONS === 'true' ? 'pretty' : 'concise'),
     fixing: parsed.has('fix') || diff ? (unsafe ? 'unsafe' : 'safe') : 'none',
     diff,
-    jobs: wholeNumber(parsed, 'jobs', limits.jobs),
+    jobs: readIntegerFlag(parsed, 'jobs', limits.jobs),
     changedSince: parsed.value('changed-since'),
     progress: lintProgressOf(parsed, host),
   };
 }
 
 /** Rejects an argument such as `lib/a.ex:12`, typically copied from a report, with advice on what to pass instead. */
-function refuseLine(given: string, cwd: string): void {
+function rejectPathWithLine(given: string, cwd: string): void {
   const [, file, line] = /^(.+?):(\d{1,9})(?::\d{1,9})?:?$/.exec(given) ?? [];
   if (file === undefined || existsSync(path.resolve(cwd, given)) || !existsSync(path.resolve(cwd, file))) return;
   throw new Failure(

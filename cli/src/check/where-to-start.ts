@@ -3,7 +3,7 @@ import { isWithin } from '../../../host/paths';
 import { relativePath } from '../files/shown-paths';
 import type { Target } from '../lint/find-targets';
 import { findingsOf, type Report, regionOf, severities } from '../output/report';
-import { oneLine, quoted } from '../terminal/text';
+import { oneLine, shellQuote } from '../terminal/text';
 
 const screenLines = 24;
 
@@ -19,6 +19,6 @@ export function whereToStart(text: string, report: Report, targets: readonly Tar
   const root = targets.find(({ shown }) => shown === path)?.settings.root;
   if (root === undefined || !second || !['error', 'warning'].includes(second.finding.severity))
     return `${oneLine(`Start at ${place}: ${finding.message}`)}\n`;
-  const project = isWithin(root, report.cwd) ? '' : ` ${quoted(relativePath(report.cwd, root))}`;
+  const project = isWithin(root, report.cwd) ? '' : ` ${shellQuote(relativePath(report.cwd, root))}`;
   return `${oneLine(`First ${finding.severity}, at ${place}: ${finding.message}`)}\n${oneLine(`Start with \`netsplit review${project}\`, which names the worst.`)}\n`;
 }

@@ -1,47 +1,47 @@
 /** `netsplit check`: lint files, and fix them. */
 
 import path from 'node:path';
-import { placesOf } from '../../../core/lint/causes';
+import { mergedFindingsOf } from '../../../core/lint/causes';
 import { rules } from '../../../core/rules/index';
 import { amountOf, limits } from '../../../core/text/limits';
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import { safetyOf } from '../../../core/workspace/fixing';
-import { decode, slashed } from '../../../host/disk';
+import { decode, withForwardSlashes } from '../../../host/disk';
 import { openCacheFiles } from '../cache/files';
 import { openCache } from '../cache/index';
 import { applySuggestion, readChoice } from '../check/apply-suggestion';
-import { explainLine, readLine } from '../check/explain-line';
+import { explainLine, parsePathAndLine } from '../check/explain-line';
 import { explainProject } from '../check/explain-project';
 import { flags, help, type Options, readOptions } from '../check/options';
 import { patchOf } from '../check/patch';
 import { whereToStart } from '../check/where-to-start';
 import { Failure } from '../failure';
-import { removeLeftovers } from '../files/atomic-write';
+import { removeStaleTempFiles } from '../files/atomic-write';
 import type { RunDisk } from '../files/disk-snapshot';
 import { relativePath } from '../files/shown-paths';
 import { writeFixed } from '../files/write-fixed';
 import { formats } from '../format/formats';
-import { changedTargets, readPast, unreadNotes } from '../git/files-at-commit';
+import { changedTargets, readMergeBaseSnapshot, unreadSubmoduleNotes } from '../git/files-at-commit';
 import { byPath } from '../lint/collect-results';
-import { type Found, findTargets, type PlainTarget, type Target, targetOf } from '../lint/find-targets';
+import { type FoundTargets, findTargets, type Target, type TargetWithoutSettings, targetOf } from '../lint/find-targets';
 import { type FixedFile, type LintRun, lintTargets } from '../lint/lint-targets';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import { createThreads } from '../lint/parser-threads';
 import { createTimings, noTimings } from '../lint/timings';
-import type { Parsed } from '../options/arguments';
+import type { ParsedArguments } from '../options/arguments';
 import { parseLevels } from '../options/rule-levels';
-import { compare, reportOf } from '../output/assemble-report';
+import { applyOrWriteBaseline, reportOf } from '../output/assemble-report';
 import { baselineOfFlags, configuredBaselines } from '../output/baseline';
 import { writeOutputs } from '../output/destinations';
 import { statusOf } from '../output/exit-status';
 import { describeNote, describeSummary, type Findings, findingsOf, type Note, type Report } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
-import { asTyped, coloursFor, oneLine, plain, printableLines } from '../terminal/text';
+import { coloursFor, noColours, oneLine, printableLines, withMixPrefix } from '../terminal/text';
 import { defineCommand } from './command';
 
 export const check = defineCommand({ summary: 'lint Elixir files (default: the working directory)', help, flags, run });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const start = performance.now();
   const options = readOptions(parsed, host);
   const givenBaseline = baselineOfFlags(options, host.cwd);
@@ -50,7 +50,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const { paths } = options;
   const configuration = parsed.value('config');
   const since = options.changedSince;
-  const past = since === undefined ? undefined : timings.measure('find changes', () => readPast(since, host.cwd, paths));
+  const past = since === undefined ? undefined : timings.measure('find changes', () => readMergeBaseSnapshot(since, host.cwd, paths));
   const threads = createThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
   // No cache when fixing: it covers one version of the project, and each fix makes a new one. None for `--why`, which must observe which
   // files are parsed.
@@ -63,47 +63,47 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const request = { ...run, asked, rules, suggesting, showsFixes, fixing: options.fixing, cwd: host.cwd, timings, threads, cache };
   if (parsed.has('why')) {
     if (paths.length > 0) throw new Failure('`--why` already specifies the file. Remove the other paths.');
-    const { file, line } = readLine(parsed.value('why') ?? '');
+    const { file, line } = parsePathAndLine(parsed.value('why') ?? '');
     const { targets } = await findTargets([file], workspace, asked, host.cwd);
     host.stdout.write(`${printableLines(await explainLine({ ...request, past: undefined, fixing: 'none', targets }, line, host.note))}\n`);
     return 0;
   }
   if (parsed.has('apply-suggestion')) {
     if (paths.length > 0) throw new Failure('`--apply-suggestion` already specifies the file. Remove the other paths.');
-    const { file, line } = readLine(parsed.value('apply-suggestion') ?? '', '--apply-suggestion');
+    const { file, line } = parsePathAndLine(parsed.value('apply-suggestion') ?? '', '--apply-suggestion');
     const { targets } = await findTargets([file], workspace, asked, host.cwd);
     if (targets.length !== 1) throw new Failure(`\`--apply-suggestion\` needs one file; got \`${file}\`.`);
     await applySuggestion({ ...request, targets }, { line, choice: readChoice(parsed), diff: options.diff }, host);
     return 0;
   }
-  const input = await readInput(parsed, host, disk);
-  const found: Found = input
+  const input = await readStdinTarget(parsed, host, disk);
+  const found: FoundTargets = input
     ? { targets: [await targetOf(input, workspace, asked, host.cwd)], excluded: 0, notes: [] }
     : await findTargets(paths.length > 0 ? paths : ['.'], workspace, asked, host.cwd);
   const notes: Note[] = [...found.notes];
   if (found.targets.length === 0) {
     for (const note of notes) host.note(oneLine(describeNote(note)));
-    throw new Failure(nothingFound(paths, found.excluded));
+    throw new Failure(noFilesMessage(paths, found.excluded));
   }
   const { targets } = found;
   const shownPaths = targets.map(({ shown }) => shown);
   const baselineOf = givenBaseline ?? (await configuredBaselines(workspace, shownPaths, host.cwd));
   const changed = past && changedTargets(past, targets, disk);
-  if (changed) host.note(`${changed.length} of ${counted(targets.length, 'file')} changed since \`${since}\`.`);
-  for (const note of past ? unreadNotes(past, targets, disk) : []) host.note(oneLine(note));
+  if (changed) host.note(`${changed.length} of ${countWithNoun(targets.length, 'file')} changed since \`${since}\`.`);
+  for (const note of past ? unreadSubmoduleNotes(past, targets, disk) : []) host.note(oneLine(note));
 
   if (parsed.has('explain-project')) await explainProjects(targets, run, host);
   const fixable = changed && { fixable: new Set(changed.map(({ file }) => file)) };
   const linted = await lintTargets({ ...request, targets, progress: options.progress, ...fixable });
   notes.push(...linted.notes);
-  if (parsed.has('fix') && !options.diff) for (const directory of directoriesOf(targets)) removeLeftovers(directory);
+  if (parsed.has('fix') && !options.diff) for (const directory of directoriesOf(targets)) removeStaleTempFiles(directory);
   const unwritten = options.diff ? [] : writeFixes(linted.fixes, host);
   notes.push(...unwritten);
   if (parsed.has('fix') && !options.diff && linted.fixes.length === 0) host.note('no fix to apply, so no file was changed.');
   for (const note of notes) host.note(oneLine(describeNote(note)));
 
-  const findings = options.diff ? linted.before : withoutFixes(linted, unwritten);
-  const compared = compare(findings, linted.old, shownPaths, options, baselineOf, host);
+  const findings = options.diff ? linted.before : findingsAfterFixes(linted, unwritten);
+  const compared = applyOrWriteBaseline(findings, linted.old, shownPaths, options, baselineOf, host);
   const report = reportOf(linted, compared, notes, start, options, host);
   const named = new Set(targets.filter((target) => target.named).map(({ shown }) => shown));
   const isAbridged = (file: string): boolean => !parsed.has('verbose') && !named.has(file);
@@ -114,21 +114,21 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
 }
 
 /** Reads standard input as the content of `--stdin-filename`. Returns undefined if `-` was not given. */
-async function readInput(parsed: Parsed, host: Host, disk: RunDisk): Promise<PlainTarget | undefined> {
+async function readStdinTarget(parsed: ParsedArguments, host: Host, disk: RunDisk): Promise<TargetWithoutSettings | undefined> {
   const name = parsed.value('stdin-filename');
   const asked = parsed.positionals.includes('-');
   if (name === undefined && !asked) return undefined;
   if (name === undefined) throw new Failure('`-` needs a file name for standard input: `--stdin-filename lib/example.ex -`.');
   if (!asked || parsed.positionals.length > 1) throw new Failure('`--stdin-filename` requires `-` as the only path.');
   if (parsed.has('fix') && !parsed.has('diff')) throw new Failure('`--fix` cannot write to standard input: use `--diff`.');
-  const file = slashed(path.resolve(host.cwd, name));
+  const file = withForwardSlashes(path.resolve(host.cwd, name));
   const { sourceFile } = limits;
   const bytes = await host.readInput(sourceFile.most);
   disk.put(file, bytes.length > sourceFile.most ? { kind: 'not text', reason: `larger than ${amountOf(sourceFile)}` } : decode(bytes));
   return { file, shown: relativePath(host.cwd, file), named: true };
 }
 
-function nothingFound(paths: readonly string[], excluded: number): string {
+function noFilesMessage(paths: readonly string[], excluded: number): string {
   const where = paths.length > 0 ? paths.map((argument) => `\`${argument}\``).join(', ') : 'the working directory';
   if (excluded > 0)
     return `nothing to lint in ${where}: the configuration excludes ${excluded === 1 ? 'the only file' : `all ${excluded} files`}.`;
@@ -154,12 +154,12 @@ function writeFixes(fixes: readonly FixedFile[], host: Host): readonly Note[] {
       notes.push({ path: target.shown, message: error.message, fatal: true });
     }
   }
-  if (files > 0) host.note(`fixed ${counted(findings, 'finding')} in ${counted(files, 'file')}.`);
+  if (files > 0) host.note(`fixed ${countWithNoun(findings, 'finding')} in ${countWithNoun(files, 'file')}.`);
   return notes;
 }
 
 /** Returns the findings that remain after fixing. A file that could not be written keeps all its original findings. */
-function withoutFixes({ before, after }: LintRun, unwritten: readonly Note[]): Findings {
+function findingsAfterFixes({ before, after }: LintRun, unwritten: readonly Note[]): Findings {
   if (unwritten.length === 0) return after;
   const paths = new Set(unwritten.map((note) => note.path));
   const unfixed = before.results.filter((result) => paths.has(result.path));
@@ -176,7 +176,8 @@ async function explainProjects(targets: readonly Target[], { workspace, disk }: 
     const project = root === undefined ? undefined : await workspace.projects.factsOf(root, own);
     const cluster = targets.find(({ settings }) => settings.root === root)?.settings.cluster;
     if (project) host.note(explainProject(project, cluster, host.cwd, disk));
-    else host.note(`${counted(own.length, 'file')} outside any Mix project: rules that only matter in a cluster keep their severity.`);
+    else
+      host.note(`${countWithNoun(own.length, 'file')} outside any Mix project: rules that only matter in a cluster keep their severity.`);
   }
 }
 
@@ -185,12 +186,12 @@ function writeReport(report: Report, linted: LintRun, targets: readonly Target[]
   else {
     const text = formats[options.format](report, coloursFor(host.stdout, host.env));
     const isForPerson = host.stdout.isTTY && options.format === 'pretty';
-    host.stdout.write(isForPerson ? asTyped(text + whereToStart(text, report, targets), host.env) : text);
+    host.stdout.write(isForPerson ? withMixPrefix(text + whereToStart(text, report, targets), host.env) : text);
   }
-  writeOutputs(options, host, (format) => formats[format](report, plain));
+  writeOutputs(options, host, (format) => formats[format](report, noColours));
   if (!options.diff && options.format === 'pretty') return;
   host.note(describeSummary(report));
-  const places = findingsOf(report).flatMap(({ finding }) => placesOf(finding));
+  const places = findingsOf(report).flatMap(({ finding }) => mergedFindingsOf(finding));
   const unsafe = options.fixing === 'safe' ? places.filter((finding) => safetyOf(finding) === 'unsafe').length : 0;
-  if (unsafe > 0) host.note(`\`--unsafe-fixes\` includes the fixes that need review, for ${counted(unsafe, 'finding')}.`);
+  if (unsafe > 0) host.note(`\`--unsafe-fixes\` includes the fixes that need review, for ${countWithNoun(unsafe, 'finding')}.`);
 }

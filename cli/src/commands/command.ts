@@ -1,5 +1,5 @@
 /** The interface that every `netsplit` subcommand implements. */
-import { type Flags, type Parsed, parseArguments } from '../options/arguments';
+import { type Flags, type ParsedArguments, parseArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
 
 export interface Command {
@@ -11,12 +11,12 @@ export interface Command {
   run(args: readonly string[], host: Host): Promise<ExitStatus>;
 }
 
-export interface Definition extends Pick<Command, 'summary' | 'help' | 'flags'> {
-  run(parsed: Parsed, host: Host): Promise<ExitStatus>;
+export interface CommandDefinition extends Pick<Command, 'summary' | 'help' | 'flags'> {
+  run(parsed: ParsedArguments, host: Host): Promise<ExitStatus>;
 }
 
 /** Wraps `run` with flag parsing and the handling of `--help`. */
-export function defineCommand({ summary, help, flags, run }: Definition): Command {
+export function defineCommand({ summary, help, flags, run }: CommandDefinition): Command {
   return {
     summary,
     help,

@@ -2,29 +2,37 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { plain } from '../../../core/text/markdown';
-import { isUndecided, withoutEffect } from '../../../design/decide/decide';
+import { escapeMarkdown } from '../../../core/text/markdown';
+import { irrelevantAnswers, isUndecided } from '../../../design/decide/decide';
 import { contradictionsIn } from '../../../design/decide/format1/contradictions';
 import type { Format1 } from '../../../design/decide/format1/read';
 import { kindHint } from '../../../design/decide/kind-search';
 import { situationOf } from '../../../design/decide/project';
-import { allQuestions, answerTo, nameField, optionError, unknown } from '../../../design/decide/situation';
+import { allQuestions, nameField, optionError, parseAnswer, unknown } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
 import { answerMarkdown } from '../../../design/show/answer';
 import { decisionRecord, documentMarkdown, partMarkdown } from '../../../design/show/document';
 import { format1Json } from '../../../design/show/format1-json';
 import { reopen } from '../../../design/show/reopen';
-import { offeredCode, type Report, reportJson, titleOf } from '../../../design/show/report';
-import { savingAll, savingOne } from '../../../design/show/saved';
-import { answersIn, type GivenAnswers } from '../design/answers-file';
+import { codeForSelection, type Report, reportJson, titleOf } from '../../../design/show/report';
+import { planSaveAll, planSaveOne } from '../../../design/show/saved';
+import { type GivenAnswers, loadAnswers } from '../design/answers-file';
 import { knowledgeBaseOf, writeFlag } from '../design/knowledge-base';
 import { mixProjectAt } from '../design/mix-project';
 import { askDecision } from '../design/prompts';
 import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
-import { describeFlags, describeRows, type Flags, formatOf, helpFlag, type Parsed, requireWith } from '../options/arguments';
+import {
+  describeFlags,
+  describeRows,
+  type Flags,
+  formatOf,
+  helpFlag,
+  type ParsedArguments,
+  requireCompanionFlag,
+} from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
-import { asTyped, type Colours, coloursFor, highlighted, printableLines, quoted } from '../terminal/text';
+import { type Colours, coloursFor, highlightMarkdown, printableLines, shellQuote, withMixPrefix } from '../terminal/text';
 import { defineCommand } from './command';
 
 const formatNames = ['text', 'markdown', 'madr', 'json'] as const;
@@ -71,22 +79,24 @@ Exit status: 0 success; 2 error.
 
 export const decide = defineCommand({ summary: 'choose between consistency and availability for a component', help, flags, run });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined)
     throw new Failure(`\`netsplit decide\` takes no arguments, got \`${extra}\`. To select a use case, use \`--kind ${extra}\`.`);
   const chosenFormat = parsed.has('format') ? formatOf(parsed, formatNames, 'text') : undefined;
   const knowledgeBase = knowledgeBaseOf(parsed, host);
   const directory = parsed.value('code');
-  requireWith(parsed, 'apply', ['code']);
-  const root = rootIn(parsed, host);
-  const named = nameIn(parsed);
+  requireCompanionFlag(parsed, 'apply', ['code']);
+  const root = readProjectRoot(parsed, host);
+  const named = readNameFlag(parsed);
   const project = await mixProjectAt(root);
-  const given = givenIn(parsed, host);
-  const set = setIn(parsed);
+  const given = readGivenAnswers(parsed, host);
+  const set = readSetFlags(parsed);
   const known = { ...situationOf(project), ...set };
   const asked = given ? given.situations.map((one) => ({ ...known, ...one, ...set })) : [(await askDecision(known, host)).situation];
-  const reports = asked.map((one, index) => reopen(withFlags(one, named, parsed.value('option')), given?.choices?.[index], project));
+  const reports = asked.map((one, index) =>
+    reopen(withNameAndOption(one, named, parsed.value('option')), given?.choices?.[index], project),
+  );
   const [first, ...others] = reports;
   if (!first) throw new Failure('the answers contain no component to decide on.');
   const design = given?.design;
@@ -97,39 +107,46 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     throw new Failure('there is no code for the saved option. Decide again with `--kind` and `--name`, or pick another with `--option`.');
   if (knowledgeBase) {
     const text = knowledgeBase.read();
-    const { section, replaced } = design ? savingAll([first, ...others], text) : savingOne(first, text, project);
+    const { section, replaced } = design ? planSaveAll([first, ...others], text) : planSaveOne(first, text, project);
     knowledgeBase.write(section);
     for (const sentence of replaced) host.note(printableLines(`the decision has changed. It replaces: ${sentence}`));
   }
   const format = chosenFormat ?? (design || given?.choices ? 'markdown' : 'text');
   if (chosenFormat || !knowledgeBase)
-    host.stdout.write(design ? renderedDesign(design, reports, format, host) : rendered(first, format, host));
+    host.stdout.write(design ? renderFormat1Design(design, reports, format, host) : renderDecision(first, format, host));
   for (const { situation, next } of given && !knowledgeBase ? reports.map(({ decision }) => decision) : [])
     if (next)
       host.note(`the recommendation${design ? ` for “${titleOf(situation)}”` : ''} may change if you answer \`${next.id}\`: ${next.text}`);
-  for (const id of given && !design && !given.choices ? given.situations.flatMap((one) => withoutEffect({ ...one, ...set })) : [])
+  for (const id of given && !design && !given.choices ? given.situations.flatMap((one) => irrelevantAnswers({ ...one, ...set })) : [])
     host.note(`the answer \`${id}\` has no effect on this recommendation.`);
   if (host.stdout.isTTY && format === 'text' && !design && directory === undefined && first.verbatim === undefined)
-    host.stdout.write(ending(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host));
+    host.stdout.write(
+      terminalFooter(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host),
+    );
   // Write the code last, so that a failure there does not lose a decision that took many answers.
   if (directory === undefined) return 0;
   const created = new Set<string>();
   await writeCode(first.code, directory, host, parsed.has('apply'), created);
   // Read the project again for each decision, so that its code builds on the files written so far.
   for (const { decision } of others)
-    await writeCode(offeredCode(decision, await mixProjectAt(root)), directory, host, parsed.has('apply'), created);
+    await writeCode(codeForSelection(decision, await mixProjectAt(root)), directory, host, parsed.has('apply'), created);
   return 0;
 }
 
 /** Returns a footer that repeats the decision and gives the next step, because a terminal shows only the end of a long report. */
-function ending({ decision, selected, code }: Report, args: readonly string[], parsed: Parsed, { stdout, env }: Host): string {
-  const command = [...args, '--code', parsed.value('project') ?? '.', '--apply'].map(quoted).join(' ');
+function terminalFooter(
+  { decision, selected, code }: Report,
+  args: readonly string[],
+  parsed: ParsedArguments,
+  { stdout, env }: Host,
+): string {
+  const command = [...args, '--code', parsed.value('project') ?? '.', '--apply'].map(shellQuote).join(' ');
   const next = isUndecided(decision)
     ? 'Relax a requirement, or evaluate an option with `--option ID`.'
     : code.files.length > 0
       ? `No code was written. ${code.refused ?? `To write it, run \`netsplit decide ${command}\`.`}`
       : (code.refused ?? `First step: ${selected.steps[0]}`);
-  return `\n${coloursFor(stdout, env).bold(printableLines(`Decision: ${selected.sentence}`))}\n${asTyped(printableLines(next), env)}\n`;
+  return `\n${coloursFor(stdout, env).bold(printableLines(`Decision: ${selected.sentence}`))}\n${withMixPrefix(printableLines(next), env)}\n`;
 }
 
 /** Converts the interactive answers to flags, so that the suggested command generates the same code without asking again. */
@@ -138,12 +155,12 @@ function repliesAsFlags(situation: Situation, known: Situation): readonly string
   return ['--kind', String(situation.kind), ...replied.flatMap(({ id }) => ['--set', `${id}=${situation[id]}`])];
 }
 
-function setIn(parsed: Parsed): Situation {
+function readSetFlags(parsed: ParsedArguments): Situation {
   const entries = parsed.values('set').map((text) => {
     const [, key, value] = /^(\w+)=(.+)$/.exec(text) ?? [];
     const question = furtherQuestions.find(({ id }) => id === key);
     const read = question
-      ? answerTo(question, value)
+      ? parseAnswer(question, value)
       : { expected: 'KEY=VALUE with the key of a question, such as `nodes=5`. `--help` lists them.' };
     if ('expected' in read) throw new Failure(`\`--set ${text}\`: expected ${read.expected}`);
     return [key, read.value];
@@ -152,32 +169,32 @@ function setIn(parsed: Parsed): Situation {
 }
 
 /** Returns the project's folder. `--code` must match `--project`, because the generated code edits that project's files. */
-function rootIn(parsed: Parsed, { cwd }: Host): string {
+function readProjectRoot(parsed: ParsedArguments, { cwd }: Host): string {
   const [project, code] = [parsed.value('project'), parsed.value('code')];
   const root = path.resolve(cwd, project ?? code ?? '');
   if (project === undefined) return root;
   if (!existsSync(path.join(root, 'mix.exs'))) throw new Failure(`\`--project ${project}\`: there is no mix.exs in this directory.`);
   if (code !== undefined && path.resolve(cwd, code) !== root)
-    throw new Failure(`the code for a project is written into that project. Use \`--code ${quoted(project)}\`.`);
+    throw new Failure(`the code for a project is written into that project. Use \`--code ${shellQuote(project)}\`.`);
   return root;
 }
 
-function nameIn(parsed: Parsed): Situation {
+function readNameFlag(parsed: ParsedArguments): Situation {
   const read = parsed.has('name') ? nameField(parsed.value('name')) : undefined;
   if (read && 'expected' in read) throw new Failure(`\`--name\`: expected at most 100 characters: ${read.expected}`);
   return read ? { name: String(read.value) } : {};
 }
 
 /** Returns the answers from `--answers` and `--kind`, or undefined if they must be asked interactively. */
-function givenIn(parsed: Parsed, host: Host): GivenAnswers | undefined {
+function readGivenAnswers(parsed: ParsedArguments, host: Host): GivenAnswers | undefined {
   const file = parsed.value('answers');
-  const given: GivenAnswers = file === undefined ? { situations: [{}] } : answersIn(file, host.cwd);
+  const given: GivenAnswers = file === undefined ? { situations: [{}] } : loadAnswers(file, host.cwd);
   const flag = ['kind', 'name', 'option'].find((name) => parsed.has(name));
   if (flag !== undefined && given.situations.length > 1)
     throw new Failure(`\`--${flag}\` applies to one decision, and \`${file}\` holds ${given.situations.length}.`);
   const kind = parsed.value('kind');
   if (kind !== undefined && kindQuestion) {
-    const read = answerTo(kindQuestion, kind);
+    const read = parseAnswer(kindQuestion, kind);
     if ('expected' in read) throw new Failure(`\`--kind ${kind}\`: expected ${read.expected}${kindHint(kind)}`);
     // A choice that was saved for another kind does not apply.
     const choices = given.choices?.filter((_, index) => given.situations[index]?.kind === read.value);
@@ -190,7 +207,7 @@ function givenIn(parsed: Parsed, host: Host): GivenAnswers | undefined {
 }
 
 /** Adds `--name` and `--option` to the answers. Throws a `Failure` for an invalid option. */
-function withFlags(answers: Situation, named: Situation, option: string | undefined): Situation {
+function withNameAndOption(answers: Situation, named: Situation, option: string | undefined): Situation {
   const situation = { ...answers, ...named, ...(option !== undefined && { option }) };
   const expected = optionError(situation);
   if (expected !== undefined)
@@ -201,14 +218,16 @@ function withFlags(answers: Situation, named: Situation, option: string | undefi
 type Format = (typeof formatNames)[number];
 
 /** Renders the decisions from a version 1 answers file, in the layout of the release that used that version. */
-function renderedDesign(design: Format1, reports: readonly Report[], format: Format, host: Host): string {
+function renderFormat1Design(design: Format1, reports: readonly Report[], format: Format, host: Host): string {
   const each = (title: (report: Report) => string) =>
-    reports.map((one) => printableLines(title(one)) + rendered(one, format, host)).join('\n');
+    reports.map((one) => printableLines(title(one)) + renderDecision(one, format, host)).join('\n');
   switch (format) {
     case 'json':
       return `${JSON.stringify(format1Json(design, reports), null, 2)}\n`;
     case 'markdown':
-      return printableLines([`# Distributed design: ${plain(design.name)}\n`, ...reports.map((one) => partMarkdown(one, 2))].join('\n'));
+      return printableLines(
+        [`# Distributed design: ${escapeMarkdown(design.name)}\n`, ...reports.map((one) => partMarkdown(one, 2))].join('\n'),
+      );
     case 'madr':
       return each((one) => (reports.length === 1 ? '' : `<!-- ${decisionRecord(one).fileName} -->\n`));
     case 'text':
@@ -216,7 +235,7 @@ function renderedDesign(design: Format1, reports: readonly Report[], format: For
   }
 }
 
-function rendered(report: Report, format: Format, host: Host): string {
+function renderDecision(report: Report, format: Format, host: Host): string {
   switch (format) {
     case 'json':
       return `${JSON.stringify(reportJson(report), null, 2)}\n`;
@@ -225,12 +244,12 @@ function rendered(report: Report, format: Format, host: Host): string {
     case 'madr':
       return printableLines(decisionRecord(report).text);
     case 'text':
-      return textOf(printableLines(answerMarkdown(report)), coloursFor(host.stdout, host.env));
+      return markdownForTerminal(printableLines(answerMarkdown(report)), coloursFor(host.stdout, host.env));
   }
 }
 
 /** Renders Markdown for a terminal: removes backslash escapes, and shows a leading `**title**` in bold. */
-function textOf(markdown: string, colours: Colours): string {
+function markdownForTerminal(markdown: string, colours: Colours): string {
   const literal = (line: string): string => line.replace(/\\([\\`*_[\]<>#|~&])/g, '$1');
-  return highlighted(markdown, colours, (line) => literal(line.replace(/^\*\*(.*?)\*\*/, (_, title: string) => colours.bold(title))));
+  return highlightMarkdown(markdown, colours, (line) => literal(line.replace(/^\*\*(.*?)\*\*/, (_, title: string) => colours.bold(title))));
 }

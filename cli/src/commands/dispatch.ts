@@ -7,7 +7,7 @@ import type { Command } from './command';
 import { commands, help } from './index';
 
 /** Maps other tools' command names to Netsplit's, for "Did you mean …?". */
-const usualNames: ReadonlyMap<string, string> = new Map([
+const commandSynonyms: ReadonlyMap<string, string> = new Map([
   ['lint', 'check'],
   ['analyze', 'check'],
   ['analyse', 'check'],
@@ -22,7 +22,7 @@ export async function dispatch(args: readonly string[], host: Host): Promise<Exi
   const [name, ...rest] = args;
   if (name === undefined) throw new Failure(`missing command.\n\n${help.trimEnd()}`);
   if (name === '--help' || name === '-h' || name === 'help') {
-    host.stdout.write(rest[0] !== undefined && name === 'help' ? commandCalled(rest[0]).help : help);
+    host.stdout.write(rest[0] !== undefined && name === 'help' ? requireCommand(rest[0]).help : help);
     return 0;
   }
   if (name === '--version') {
@@ -30,13 +30,13 @@ export async function dispatch(args: readonly string[], host: Host): Promise<Exi
     return 0;
   }
   if (name.startsWith('-')) throw new Failure(`unknown flag \`${name}\` before a command.${didYouMean(name, ['--help', '--version'])}`);
-  return commandCalled(name).run(rest, host);
+  return requireCommand(name).run(rest, host);
 }
 
-function commandCalled(name: string): Command {
+function requireCommand(name: string): Command {
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command) return command;
-  const usual = usualNames.get(name);
+  const usual = commandSynonyms.get(name);
   const meant = usual ? ` Did you mean \`${usual}\`?` : didYouMean(name, Object.keys(commands));
   throw new Failure(
     `unknown command \`${name}\`.${meant || ' Run `netsplit --help` to list the commands, or `netsplit check PATH` to lint files.'}`,

@@ -2,28 +2,28 @@
 import path from 'node:path';
 import { createDoctor, type Doctor, diagnoseProject } from '../../../doctor/doctor';
 import { probeScript } from '../../../doctor/probe/script';
-import { slashed } from '../../../host/disk';
+import { withForwardSlashes } from '../../../host/disk';
 import { causeRules } from '../doctor/causes';
 import { findingsFrom } from '../doctor/findings';
-import { bytesOfFile, finishReading, metered, streamText } from '../doctor/input';
-import { mistakenForLog, readProject, summariesOf } from '../doctor/project';
+import { bytesOfFile, finishReading, streamText, withByteCount } from '../doctor/input';
+import { findFileMistakenForLog, readProject, summariesOf } from '../doctor/project';
 import { describeDiagnosis, diagnosisText, type FullDiagnosis, withShownPaths } from '../doctor/text';
 import { Failure } from '../failure';
-import { relativePath, shownFrom } from '../files/shown-paths';
+import { createPathFormatter, relativePath } from '../files/shown-paths';
 import { formatNames } from '../format/formats';
 import { jsonReport } from '../format/json';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
-import { type Flags, formatOf, type Parsed, refuseTogether } from '../options/arguments';
+import { type Flags, formatOf, type ParsedArguments, rejectConflictingFlags } from '../options/arguments';
 import { isDirectory, isProjectDirectory, projectAt } from '../options/project-argument';
-import { flagsAndStatus, lintProgressOf, sharedFlags, statusLineOf } from '../options/shared-flags';
+import { flagsAndExitStatusHelp, lintProgressOf, sharedFlags, statusLineOf } from '../options/shared-flags';
 import { openConfigured, openReporter } from '../output/publish-findings';
 import { findingsOf } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
-import { asTyped, printableLines } from '../terminal/text';
+import { printableLines, withMixPrefix } from '../terminal/text';
 import { defineCommand } from './command';
 
 /** Fail even on `info`: a log that shows a real fault often supports only "possible" causes, which have that severity. */
-const failOn = 'info';
+const defaultFailOn = 'info';
 
 const ownFlags: Flags = {
   all: { help: 'show every possible cause in full (pretty)' },
@@ -31,7 +31,7 @@ const ownFlags: Flags = {
   probe: { help: 'print a read-only Elixir script that collects the state of a running cluster' },
 };
 
-const shared = sharedFlags(formatNames, 'pretty', failOn);
+const commonFlags = sharedFlags(formatNames, 'pretty', defaultFailOn);
 
 const help = `Diagnose a cluster that does not form or loses nodes. Each cause comes with its evidence, a command that confirms
 it, and the fix.
@@ -44,7 +44,7 @@ Without FILE, it shows how the nodes of the project will meet, and what stands i
 the output of the probe, or both; - is standard input. Pass the logs of all nodes together: often only the other side logs
 the reason. A certain cause is an error, a likely one a warning, and a possible one info. docs/doctor.md is the manual.
 
-${flagsAndStatus(ownFlags, shared)}
+${flagsAndExitStatusHelp(ownFlags, commonFlags)}
 
 Examples:
   netsplit doctor
@@ -57,11 +57,11 @@ Examples:
 export const doctor = defineCommand({
   summary: 'diagnose a cluster that does not form, from the project, logs or the running nodes',
   help,
-  flags: { ...ownFlags, ...shared },
+  flags: { ...ownFlags, ...commonFlags },
   run,
 });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (parsed.has('probe')) {
     if (parsed.args.length > 1)
       throw new Failure('`--probe` only prints the script, and takes no other argument. Pass its output to `netsplit doctor -`.');
@@ -70,7 +70,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   }
   const format = formatOf(parsed, formatNames, 'pretty');
   const rules = causeRules();
-  const { asked, baselinesOf, write } = openReporter(parsed, host, 'doctor', rules, failOn);
+  const { asked, baselinesOf, write } = openReporter(parsed, host, 'doctor', rules, defaultFailOn);
   const { directory, logs } = inputsOf(parsed, host.cwd);
   const opened = await findProject(parsed, directory, logs.length === 0, host.cwd);
   if (directory !== undefined && !parsed.has('project') && !isProjectDirectory(directory, host.cwd))
@@ -84,16 +84,16 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     project && !reader
       ? { ...diagnoseProject(project), deployments: summariesOf(project.formation) }
       : finishReading(reader ?? createDoctor(), project);
-  const mistaken = await mistakenForLog(diagnosis, logs, host.cwd);
+  const mistaken = await findFileMistakenForLog(diagnosis, logs, host.cwd);
   if (mistaken) {
     const root = relativePath(host.cwd, mistaken.root);
     const command = root === '.' ? 'netsplit doctor' : `netsplit doctor ${root}`;
     throw new Failure(`\`${mistaken.file}\` is a file of a project, not a log. To diagnose the project, run \`${command}\`.`);
   }
 
-  const shown = shownFrom(host.cwd, opened?.root ?? host.cwd);
+  const shown = createPathFormatter(host.cwd, opened?.root ?? host.cwd);
   const textOf = (file: string) => {
-    const source = opened?.disk.read(slashed(path.resolve(opened.root, file)));
+    const source = opened?.disk.read(withForwardSlashes(path.resolve(opened.root, file)));
     return source?.kind === 'text' ? source.text : '';
   };
   const { status } = write(
@@ -105,7 +105,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
         const reported = new Set(findingsOf(report).map(({ finding }) => finding.rule.id));
         const left = { ...diagnosis, causes: diagnosis.causes.filter(({ id }) => reported.has(id)) };
         const text = diagnosisText(withShownPaths(left, shown), colours, parsed.has('all'), report.conclusion);
-        return host.stdout.isTTY ? asTyped(text, host.env) : text;
+        return host.stdout.isTTY ? withMixPrefix(text, host.env) : text;
       },
       // `JSON.stringify` escapes only the control characters below U+0020, so `printableLines` handles the rest.
       json(report) {
@@ -119,8 +119,8 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
 }
 
 /** Treats a single directory argument as the project. Otherwise every argument is a log. */
-function inputsOf(parsed: Parsed, cwd: string): { readonly directory: string | undefined; readonly logs: readonly string[] } {
-  refuseTogether(parsed, 'no-project', ['project', 'config']);
+function inputsOf(parsed: ParsedArguments, cwd: string): { readonly directory: string | undefined; readonly logs: readonly string[] } {
+  rejectConflictingFlags(parsed, 'no-project', ['project', 'config']);
   const logs = [...new Set(parsed.positionals)];
   const [first, second] = logs;
   if (first === undefined && parsed.has('no-project'))
@@ -131,7 +131,7 @@ function inputsOf(parsed: Parsed, cwd: string): { readonly directory: string | u
 
 /** Opens the project to diagnose. A missing project is an error only with `--project` or `isNeeded`; otherwise returns undefined. */
 async function findProject(
-  parsed: Parsed,
+  parsed: ParsedArguments,
   given: string | undefined,
   isNeeded: boolean,
   cwd: string,
@@ -148,7 +148,7 @@ async function findProject(
   }
 }
 
-async function readLogs(files: readonly string[], parsed: Parsed, host: Host): Promise<Doctor> {
+async function readLogs(files: readonly string[], parsed: ParsedArguments, host: Host): Promise<Doctor> {
   const { show } = statusLineOf(parsed, host);
   const reader = createDoctor();
   const empty: string[] = [];
@@ -160,7 +160,7 @@ async function readLogs(files: readonly string[], parsed: Parsed, host: Host): P
     reader.open(isStdin ? undefined : file);
     const source = isStdin ? host.stdin : bytesOfFile(path.resolve(host.cwd, file));
     // Show no progress before the first byte: the program that feeds the pipe may be prompting for a password.
-    const bytes = isTyped ? source : metered(source, (total) => show(`Reading ${shown}, ${(total / 1e6).toFixed(1)} MB`));
+    const bytes = isTyped ? source : withByteCount(source, (total) => show(`Reading ${shown}, ${(total / 1e6).toFixed(1)} MB`));
     if (!(await streamText(bytes, shown, reader.push))) empty.push(shown);
   }
   if (empty.length === files.length)

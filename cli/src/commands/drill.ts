@@ -6,26 +6,26 @@ import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
 import type { Survey } from '../../../lab/history/traffic';
 import { askToExplore, surveyText } from '../drill/consent';
-import { cachePicture, historyText, readHistory, writeAsked } from '../drill/files';
-import { explained, judged, occurrencesOf, problemsOf, stopOf } from '../drill/findings';
+import { cachePicture, historyText, readHistory, writeFileForFlag } from '../drill/files';
+import { firstStopReason, judgeDrill, occurrencesOf, problemsOf, withPossibleCauses } from '../drill/findings';
 import { runFromTests } from '../drill/from-tests/run';
 import { jsonDrills } from '../drill/json';
 import { sourceLinks } from '../drill/links';
 import { nextStep } from '../drill/next-command';
 import { checkRenderFlags, checkTestFlags, drillFilesOf, ownFlags, readExplore, readExpressions, readOverrides } from '../drill/options';
-import { type Candidate, findCandidates } from '../drill/possible-causes';
-import { drillNarration } from '../drill/progress';
+import { type CauseCandidate, findCauseCandidates } from '../drill/possible-causes';
+import { drillProgressFormatter } from '../drill/progress';
 import { formatSummary, gapsOf, verdictOf } from '../drill/summary';
 import { coverageOf, describeRun, formatDrill } from '../drill/text';
-import { shownFrom } from '../files/shown-paths';
-import { type LabRun, labCommand, type Wording } from '../lab/command';
+import { createPathFormatter } from '../files/shown-paths';
+import { type LabRun, labCommand, type ReportWording } from '../lab/command';
 import { readRunOptions, sharedLabFlags } from '../lab/flags';
-import { type Ending, endWith } from '../lab/next-command';
+import { type NextStepContext, printNextStep } from '../lab/next-command';
 import { writeEvent } from '../lab/progress';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
-import { describeRows, type Parsed } from '../options/arguments';
-import { flagsAndStatus } from '../options/shared-flags';
+import { describeRows, type ParsedArguments } from '../options/arguments';
+import { flagsAndExitStatusHelp } from '../options/shared-flags';
 import type { ExitStatus, Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 
@@ -49,7 +49,7 @@ so far. docs/drill.md is the manual.
 Scenarios:
 ${describeRows(Object.entries(drillScenarios satisfies Record<ScenarioName, string>))}
 
-${flagsAndStatus(ownFlags, sharedLabFlags)}
+${flagsAndExitStatusHelp(ownFlags, sharedLabFlags)}
 
 Examples:
   netsplit drill --from-tests
@@ -73,7 +73,7 @@ export const drill = labCommand({
   run,
 });
 
-async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
   checkTestFlags(parsed);
   if (parsed.has('from-tests')) return runFromTests(parsed, host, labRun);
   const { lab, project } = labRun;
@@ -86,26 +86,34 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const asked = { ...readRunOptions(parsed), overrides, serial: parsed.has('serial') };
   // A history can be rendered outside its project. Its paths are then shown as they were recorded.
   if (saved !== undefined)
-    return report({ root: project.root ?? project.directory, histories: readHistory(saved, cwd, lab) }, parsed, host, labRun);
+    return reportDrills({ root: project.root ?? project.directory, histories: readHistory(saved, cwd, lab) }, parsed, host, labRun);
 
   const files = drillFilesOf(parsed, labRun, cwd);
   const planner = files.length > 0 ? lab.planDrillFiles(files) : lab.planExpressions(spec);
   const root = project.requireRoot();
   // With `--format events`, lint first: each drill is reported as it ends, and linting then would delay those still running.
-  const candidates = parsed.value('format') === 'events' ? await findCandidates(root, parsed.value('config'), host) : undefined;
-  const narration = drillNarration((history) => explained(judged(history, root, lab), candidates ?? [], root, shownFrom(cwd, root), lab));
+  const candidates = parsed.value('format') === 'events' ? await findCauseCandidates(root, parsed.value('config'), host) : undefined;
+  const narration = drillProgressFormatter((history) =>
+    withPossibleCauses(judgeDrill(history, root, lab), candidates ?? [], root, createPathFormatter(cwd, root), lab),
+  );
   const result = await runInLab(parsed, host, root, narration, (options) => {
-    const explore = choice && { ...choice, confirm: (survey: Survey) => confirm(survey, parsed, host, root, options.signal) };
+    const explore = choice && { ...choice, confirm: (survey: Survey) => confirmExploration(survey, parsed, host, root, options.signal) };
     return lab.drill(planner, { ...asked, ...options, explore });
   });
   if (parsed.has('explore-list')) return 0;
-  return report(result, parsed, host, labRun, candidates);
+  return reportDrills(result, parsed, host, labRun, candidates);
 }
 
 /**
  * Prints the list for `--explore`, even with `--no-progress`, and asks for consent. Returns false for `--explore-list`, which runs nothing.
  */
-async function confirm(survey: Survey, parsed: Parsed, host: Host, root: string, signal: AbortSignal | undefined): Promise<boolean> {
+async function confirmExploration(
+  survey: Survey,
+  parsed: ParsedArguments,
+  host: Host,
+  root: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
   const [format, onlyLists] = [parsed.value('format'), parsed.has('explore-list')];
   if (format === 'events') writeEvent(host, { type: 'message', text: surveyText(survey) });
   else if (onlyLists) host.stdout.write(`${format === 'json' ? JSON.stringify(survey, null, 2) : surveyText(survey)}\n`);
@@ -114,34 +122,34 @@ async function confirm(survey: Survey, parsed: Parsed, host: Host, root: string,
   return !onlyLists;
 }
 
-async function report(
+async function reportDrills(
   { root, histories, specs = [] }: DrillRun,
-  parsed: Parsed,
+  parsed: ParsedArguments,
   host: Host,
   { lab, report: reporter }: LabRun,
-  known?: readonly Candidate[],
+  known?: readonly CauseCandidate[],
 ): Promise<ExitStatus> {
-  const unwritten = writeAsked(parsed, 'history', () => historyText(histories), host.cwd);
-  const verdicts = histories.map((history) => judged(history, root, lab));
+  const unwritten = writeFileForFlag(parsed, 'history', () => historyText(histories), host.cwd);
+  const verdicts = histories.map((history) => judgeDrill(history, root, lab));
   const hasFailed = verdicts.some(({ result }) => result.failures.length > 0);
-  const candidates = known ?? (hasFailed ? await findCandidates(root, parsed.value('config'), host) : []);
-  const drills = verdicts.map((verdict) => explained(verdict, candidates, root, shownFrom(host.cwd, root), lab));
+  const candidates = known ?? (hasFailed ? await findCauseCandidates(root, parsed.value('config'), host) : []);
+  const drills = verdicts.map((verdict) => withPossibleCauses(verdict, candidates, root, createPathFormatter(host.cwd, root), lab));
   const results = drills.map(({ result }) => result);
   const html = () =>
     lab.htmlOf(
       drills.map(({ picture }) => picture()),
       sourceLinks(host, root),
     );
-  const undrawn = writeAsked(parsed, 'html', html, host.cwd);
+  const undrawn = writeFileForFlag(parsed, 'html', html, host.cwd);
   const written = undrawn.length === 0 ? parsed.value('html') : undefined;
   const timeline = hasFailed && host.stdout.isTTY && !parsed.has('html') ? cachePicture(html(), root, host.env) : written;
   const pointer = timeline ? [`Timeline: ${oneLine(timeline)}`] : [];
-  const long: Wording = {
+  const long: ReportWording = {
     ran: describeRun(results),
     coverage: () => [...coverageOf(results), ...pointer],
     pretty: (all, shown, colours) => formatDrill(all, results, shown, colours) + pointer.map((line) => `${line}\n`).join(''),
   };
-  const short: Wording = {
+  const short: ReportWording = {
     ran: (all) => verdictOf(all, results),
     coverage: () => [...gapsOf(results), ...pointer],
     pretty: (all, shown, colours) => formatSummary(all, drills, shown, colours, timeline),
@@ -154,12 +162,12 @@ async function report(
     isSaved: parsed.has('render'),
     occurrences: occurrencesOf(drills),
     problems: [...problemsOf(drills, parsed.has('shard')), ...unwritten, ...undrawn],
-    hasStopped: stopOf(drills) !== undefined,
+    hasStopped: firstStopReason(drills) !== undefined,
     ...(parsed.has('verbose') ? long : short),
     json: (all, shown) => ({ ...jsonDrills(all, drills, shown), ...(unsaved && { drillFile: lab.drillFileOf(unsaved) }) }),
   });
   const saved = parsed.has('save') ? saveFiles('drill', specs.map(lab.drillFileOf), root, host) : [];
-  const ending: Ending = { kind: 'drill', parsed, host, root, saved };
-  endWith(nextStep(found, drills, ending), ending);
+  const ending: NextStepContext = { kind: 'drill', parsed, host, root, saved };
+  printNextStep(nextStep(found, drills, ending), ending);
   return status;
 }

@@ -7,10 +7,10 @@ import { rules } from '../../../core/rules/index';
 import { causeRules } from '../doctor/causes';
 import { Failure } from '../failure';
 import { fileSyntax } from '../lab/file-syntax';
-import { describeFlags, helpFlag, type Parsed } from '../options/arguments';
-import { unknownRule } from '../options/rule-levels';
+import { describeFlags, helpFlag, type ParsedArguments } from '../options/arguments';
+import { unknownRuleMessage } from '../options/rule-levels';
 import type { ExitStatus, Host } from '../terminal/host';
-import { coloursFor, highlighted } from '../terminal/text';
+import { coloursFor, highlightMarkdown } from '../terminal/text';
 import { defineCommand } from './command';
 
 const help = `Explain a rule: what is wrong, why it matters, examples, and how to turn it off.
@@ -26,7 +26,7 @@ ${describeFlags(helpFlag)}
 
 export const explain = defineCommand({ summary: 'explain a rule', help, flags: helpFlag, run });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [id, extra] = parsed.positionals;
   if (id === undefined || extra !== undefined)
     throw new Failure('expected one rule: `netsplit explain RULE`. `netsplit rules` lists all rules.');
@@ -37,7 +37,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     (rule && pageOf(rule)) ??
     (retired && explainRetired(retired)) ??
     causeRules().find((cause) => cause.id === id)?.page?.text;
-  if (!page) throw new Failure(unknownRule(`explain ${id}`, id, [...rules, ...labRules, ...causeRules()]));
-  host.stdout.write(highlighted(page, coloursFor(host.stdout, host.env)));
+  if (!page) throw new Failure(unknownRuleMessage(`explain ${id}`, id, [...rules, ...labRules, ...causeRules()]));
+  host.stdout.write(highlightMarkdown(page, coloursFor(host.stdout, host.env)));
   return 0;
 }

@@ -7,7 +7,7 @@ import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 import { writeFile } from '../files/atomic-write';
 import { instructAssistants } from '../init/assistant';
-import { describeFlags, type Flags, helpFlag, type Parsed } from '../options/arguments';
+import { describeFlags, type Flags, helpFlag, type ParsedArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
 import { defineCommand } from './command';
 
@@ -33,7 +33,7 @@ export const init = defineCommand({
   run,
 });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit init\` takes no arguments, got \`${extra}\`. It writes to the working directory.`);
   if (parsed.has('assistant')) instructAssistants(host);

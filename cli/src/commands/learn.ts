@@ -3,23 +3,23 @@
 import path from 'node:path';
 import { factsOfRule } from '../../../core/lint/evidence';
 import { factsOfRetired, retiredRule } from '../../../core/lint/retired';
-import { ownNamesOf } from '../../../core/project/own-names';
+import { resolvePlaceholderNames } from '../../../core/project/own-names';
 import { rules } from '../../../core/rules/index';
 import { didYouMean } from '../../../core/text/nearest';
 import type { Section } from '../../../design/shared/learnings';
 import { gotchaOfFinding, gotchaOfRule } from '../../../doctor/gotcha';
 import { investigationOf } from '../../../doctor/investigation-markdown';
-import { remedyFor } from '../../../doctor/remedies';
+import { codeForSymptom } from '../../../doctor/symptom-code';
 import { symptoms } from '../../../doctor/symptoms';
-import { slashed } from '../../../host/disk';
+import { withForwardSlashes } from '../../../host/disk';
 import { knowledgeBaseOf, writeFlag } from '../design/knowledge-base';
 import { mixProjectAt } from '../design/mix-project';
 import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
 import { findingFacts } from '../lint/lint-paths';
 import { openWorkspace } from '../lint/open-workspace';
-import { describeFlags, describeRows, type Flags, helpFlag, type Parsed, requireWith } from '../options/arguments';
-import { unknownRule } from '../options/rule-levels';
+import { describeFlags, describeRows, type Flags, helpFlag, type ParsedArguments, requireCompanionFlag } from '../options/arguments';
+import { unknownRuleMessage } from '../options/rule-levels';
 import type { ExitStatus, Host } from '../terminal/host';
 import { printableLines } from '../terminal/text';
 import { defineCommand } from './command';
@@ -55,19 +55,19 @@ ${symptomRows()}
 
 export const learn = defineCommand({ summary: 'document a rule or a bug for your team', help, flags, run });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (parsed.has('gotcha') === parsed.has('investigation')) throw new Failure('use either `--gotcha RULE` or `--investigation SYMPTOM`.');
   const directory = parsed.value('code');
-  requireWith(parsed, 'code', ['investigation']);
+  requireCompanionFlag(parsed, 'code', ['investigation']);
   const knowledgeBase = knowledgeBaseOf(parsed, host);
   const rule = parsed.value('gotcha');
   const section =
     rule !== undefined
-      ? await gotcha(rule, parsed.positionals, host)
-      : await investigation(parsed.value('investigation'), parsed.positionals, host);
+      ? await gotchaSection(rule, parsed.positionals, host)
+      : await investigationSection(parsed.value('investigation'), parsed.positionals, host);
   if (knowledgeBase) knowledgeBase.write(section);
   else host.stdout.write(printableLines(`${section.heading}\n\n${section.body.trimEnd()}\n`));
-  if (directory !== undefined) await writeRemedy(parsed.value('investigation') ?? '', directory, host);
+  if (directory !== undefined) await writeSymptomCode(parsed.value('investigation') ?? '', directory, host);
   return 0;
 }
 
@@ -75,25 +75,25 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
  * Writes the code that fixes or diagnoses a symptom. If `directory` is not a Mix project, the modules are named after the project in the
  * working directory.
  */
-async function writeRemedy(symptom: string, directory: string, host: Host): Promise<void> {
+async function writeSymptomCode(symptom: string, directory: string, host: Host): Promise<void> {
   const project = await mixProjectAt(path.resolve(host.cwd, directory));
   const app = project.app ?? (await mixProjectAt(host.cwd)).app;
-  const code = remedyFor(symptom, { ...project, ...(app !== undefined && { app }) });
+  const code = codeForSymptom(symptom, { ...project, ...(app !== undefined && { app }) });
   await writeCode(code, directory, host, 'never');
 }
 
-async function gotcha(id: string, paths: readonly string[], host: Host): Promise<Section> {
+async function gotchaSection(id: string, paths: readonly string[], host: Host): Promise<Section> {
   const retired = retiredRule(id);
   if (retired) return gotchaOfRule(factsOfRetired(retired));
   const rule = rules.find((candidate) => candidate.id === id);
-  if (!rule) throw new Failure(unknownRule(`--gotcha ${id}`, id, rules));
+  if (!rule) throw new Failure(unknownRuleMessage(`--gotcha ${id}`, id, rules));
   if (paths.length === 0) return gotchaOfRule(factsOfRule(rule));
   const [finding] = await findingFacts(paths, [rule], host);
   if (!finding) throw new Failure(`\`${id}\` has no findings in ${paths.map((given) => `\`${given}\``).join(', ')}.`);
   return gotchaOfFinding(finding);
 }
 
-async function investigation(id: string | undefined, paths: readonly string[], host: Host): Promise<Section> {
+async function investigationSection(id: string | undefined, paths: readonly string[], host: Host): Promise<Section> {
   const symptom = symptoms.find((candidate) => candidate.id === id);
   if (!symptom) throw new Failure(unknownSymptom(id));
   const wanted = new Set(symptom.hypotheses.flatMap((hypothesis) => hypothesis.rules));
@@ -103,9 +103,9 @@ async function investigation(id: string | undefined, paths: readonly string[], h
     host,
   );
   const { projects } = (await openWorkspace(host.cwd, paths)).workspace;
-  const root = await projects.rootOf(slashed(path.resolve(host.cwd, paths[0] ?? '.')));
+  const root = await projects.rootOf(withForwardSlashes(path.resolve(host.cwd, paths[0] ?? '.')));
   const project = root === undefined ? undefined : await projects.factsOf(root);
-  return investigationOf(symptom, findings, project && ownNamesOf(project));
+  return investigationOf(symptom, findings, project && resolvePlaceholderNames(project));
 }
 
 function unknownSymptom(id: string | undefined): string {

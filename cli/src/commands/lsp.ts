@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { Failure } from '../failure';
-import { describeFlags, type Flags, helpFlag, type Parsed } from '../options/arguments';
+import { describeFlags, type Flags, helpFlag, type ParsedArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
 import { defineCommand } from './command';
 
@@ -25,7 +25,7 @@ ${describeFlags(flags)}
 
 export const lsp = defineCommand({ summary: 'run the language server (--stdio)', help, flags, run });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit lsp\` takes no arguments, got \`${extra}\`.`);
   const ways = ['stdio', 'node-ipc', 'socket'].filter((flag) => parsed.has(flag));

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { flags } from '../assistant/flags';
 import { Failure } from '../failure';
-import { describeFlags, type Parsed } from '../options/arguments';
+import { describeFlags, type ParsedArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
 import { defineCommand } from './command';
 import { loadServer } from './lsp';
@@ -24,7 +24,7 @@ ${describeFlags(flags)}
 
 export const mcp = defineCommand({ summary: 'run the Model Context Protocol (MCP) server for coding assistants', help, flags, run });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [given = '.', extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit mcp\` takes one directory, got the extra argument \`${extra}\`.`);
   const directory = path.resolve(host.cwd, given);

@@ -1,28 +1,28 @@
 /** `netsplit race`: interleaves and crashes calls of the application, and reports outcomes that no serial execution produces. */
 
 import type { RaceReport } from '../../../lab/race/result';
-import { shownFrom } from '../files/shown-paths';
-import { type LabRun, labCommand, type Outcome, type Wording } from '../lab/command';
+import { createPathFormatter } from '../files/shown-paths';
+import { type LabOutcome, type LabRun, labCommand, type ReportWording } from '../lab/command';
 import { sharedLabFlags } from '../lab/flags';
-import { type Ending, endWith } from '../lab/next-command';
+import { type NextStepContext, printNextStep } from '../lab/next-command';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
-import type { Parsed } from '../options/arguments';
-import { flagsAndStatus } from '../options/shared-flags';
+import type { ParsedArguments } from '../options/arguments';
+import { flagsAndExitStatusHelp } from '../options/shared-flags';
 import type { Report } from '../output/report';
 import { distinctFailures } from '../race/distinct-failures';
 import { occurrencesOf, problemsOf, raceFindingsOf } from '../race/findings';
 import { chooseFindings } from '../race/fix/choice';
-import { readFixing } from '../race/fix/flags';
-import { reportFixes, type Tried } from '../race/fix/report';
-import { foldOf } from '../race/fold';
+import { readFixOptions } from '../race/fix/flags';
+import { type FixRun, reportFixes } from '../race/fix/report';
+import { createFindingMerger } from '../race/fold';
 import { jsonRace } from '../race/json';
 import { nextStep } from '../race/next-command';
 import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
-import { raceNarration } from '../race/progress';
+import { raceProgressFormatter } from '../race/progress';
 import { formatSummary, gapsOf, summarise, verdictOf } from '../race/summary';
-import { coverage, describeRun, formatRace } from '../race/text';
-import { openWarnings } from '../race/warnings';
+import { coverageLines, describeRun, formatRace } from '../race/text';
+import { openLintWarnings } from '../race/warnings';
 import type { ExitStatus, Host } from '../terminal/host';
 
 const help = `Run two calls of your application in many interleavings, on real nodes, and report outcomes that no serial order has.
@@ -37,7 +37,7 @@ FILE is a race file or a directory of them (default: test/netsplit/**/*.race.exs
 This runs your code, with MIX_ENV=test unless MIX_ENV is set. Ecto Repos use a scratch database; mail, HTTP calls and
 other stores are real without --offline. Ctrl-C stops it and reports the results so far. docs/lab.md is the manual.
 
-${flagsAndStatus(ownFlags, sharedLabFlags)}
+${flagsAndExitStatusHelp(ownFlags, sharedLabFlags)}
 
 Examples:
   netsplit race --from-tests --save
@@ -58,23 +58,23 @@ export const race = labCommand({
   run,
 });
 
-async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
   const { lab, project } = labRun;
   const asked = readRaceOptions(parsed);
-  const fixing = readFixing(parsed, host.cwd);
-  const warnings = openWarnings(parsed.value('config'), host);
+  const fixing = readFixOptions(parsed, host.cwd);
+  const warnings = openLintWarnings(parsed.value('config'), host);
   const planner = plannerOf(parsed, labRun, host.cwd, () => warnings.functionsIn(project.requireRoot()));
   const width = host.stdout.columns || 140;
-  let tried: Tried | undefined;
-  const outcomeOf = async (ran: RaceReport): Promise<Outcome> => {
+  let tried: FixRun | undefined;
+  const outcomeOf = async (ran: RaceReport): Promise<LabOutcome> => {
     const result = { ...ran, areCrashesOff: asked.crashes === false };
     const { unchecked } = result.checked;
-    const long: Wording = {
+    const long: ReportWording = {
       ran: describeRun(result),
-      coverage: (shown) => coverage(result, shown),
+      coverage: (shown) => coverageLines(result, shown),
       pretty: (found, shown, colours) => formatRace(found, result, shown, colours, width),
     };
-    const short: Wording = {
+    const short: ReportWording = {
       ran: (found) => verdictOf(summarise(result, found, tried?.found)),
       coverage: (shown) => gapsOf(result, shown),
       pretty: (found, shown, colours) => formatSummary(summarise(result, found, tried?.found), shown, colours, width),
@@ -83,7 +83,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
     return {
       root: result.root,
       occurrences: occurrencesOf(result),
-      fold: await foldOf(result, warnings, host.cwd),
+      fold: await createFindingMerger(result, warnings, host.cwd),
       problems: unchecked ? [{ message: unchecked }] : problemsOf(result, parsed.has('shard')),
       hasStopped: result.stopped !== undefined,
       ...(parsed.has('verbose') ? long : short),
@@ -100,26 +100,26 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
       tried = { fixing, outcome, found, field: 'race', chosen };
       return chosen;
     });
-  const ran = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
+  const ran = await runInLab(parsed, host, project.requireRoot(), raceProgressFormatter(), (options) =>
     lab.race(planner, { ...asked, ...options, toFix }),
   );
   // A run without scenarios ends without calling `toFix`.
   if (!tried) await toFix?.(ran);
   const { report, status } = tried ? await reportFixes(ran, tried, labRun, host) : await labRun.report(await outcomeOf(ran));
-  const saved = parsed.has('save') ? save(tried?.found ?? report, ran.root, host) : [];
-  const ending: Ending = { kind: 'race', parsed, host, root: ran.root, saved };
-  endWith(nextStep(summarise(ran, report, tried?.found), ending), ending);
+  const saved = parsed.has('save') ? saveRaceFiles(tried?.found ?? report, ran.root, host) : [];
+  const ending: NextStepContext = { kind: 'race', parsed, host, root: ran.root, saved };
+  printNextStep(nextStep(summarise(ran, report, tried?.found), ending), ending);
   return status;
 }
 
 /** Writes a race file for each distinct failure of a finding. */
-function save(report: Report, root: string, host: Host): readonly string[] {
+function saveRaceFiles(report: Report, root: string, host: Host): readonly string[] {
   const files = raceFindingsOf(report).flatMap(({ finding }) => {
     if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];
     return distinctFailures(finding.occurrences.map(({ failure }) => failure)).flatMap(({ raceFile, place }) => {
       if (!raceFile)
         host.note(
-          `${shownFrom(host.cwd, root)(place.path)}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`,
+          `${createPathFormatter(host.cwd, root)(place.path)}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`,
         );
       return raceFile ?? [];
     });

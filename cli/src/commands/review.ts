@@ -7,19 +7,19 @@ import { reviewMermaid } from '../../../core/review/mermaid';
 import { type Review, reviewProject } from '../../../core/review/review';
 import { placeIn } from '../../../core/workspace/places';
 import { reviewContextOf } from '../../../core/workspace/review-context';
-import { slashed } from '../../../host/disk';
+import { withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
 import type { Progress } from '../lint/lint-paths';
 import { lintProject } from '../lint/lint-paths';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
-import { describeFlags, type Flags, formatOf, helpFlag, type Parsed } from '../options/arguments';
+import { describeFlags, type Flags, formatOf, helpFlag, type ParsedArguments } from '../options/arguments';
 import { pathsOf, projectAt } from '../options/project-argument';
 import { lintProgressOf, projectFlags } from '../options/shared-flags';
 import { findingsOf, foldedByCause } from '../output/report';
-import { columns } from '../terminal/columns';
+import { formatTable } from '../terminal/columns';
 import type { ExitStatus, Host } from '../terminal/host';
-import { asTyped, coloursFor, highlighted, printable, printableLines } from '../terminal/text';
+import { coloursFor, highlightMarkdown, printable, printableLines, withMixPrefix } from '../terminal/text';
 import { defineCommand } from './command';
 
 const formatNames = ['markdown', 'json', 'mermaid'] as const;
@@ -52,7 +52,7 @@ export const review = defineCommand({
   run,
 });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [given = '.', extra] = pathsOf(parsed);
   if (extra !== undefined)
     throw new Failure(`\`netsplit review\` takes one path, got the extra argument \`${extra}\`. Review one project at a time.`);
@@ -61,7 +61,9 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const root = (await projectBelow(given, host, run)) ?? (await projectAt(given, host.cwd, run));
   const reviewed = await reviewOf(root, host, run, lintProgressOf(parsed, host));
   const isForPerson = host.stdout.isTTY && parsed.value('format') === undefined;
-  host.stdout.write(isForPerson ? onTerminal(reviewed, parsed.has('evidence'), host) : rendered(reviewed, format, parsed.has('evidence')));
+  host.stdout.write(
+    isForPerson ? renderForTerminal(reviewed, parsed.has('evidence'), host) : renderReview(reviewed, format, parsed.has('evidence')),
+  );
   return 0;
 }
 
@@ -72,7 +74,7 @@ const searchLimit = 50_000;
  * For a directory outside any project, returns the single Mix project below it. Throws a `Failure` that lists them if there are several.
  */
 async function projectBelow(given: string, host: Host, { workspace }: RunWorkspace): Promise<string | undefined> {
-  const directory = slashed(path.resolve(host.cwd, given));
+  const directory = withForwardSlashes(path.resolve(host.cwd, given));
   if ((await workspace.projects.rootOf(directory)) !== undefined) return undefined;
   const { files, complete } = await workspace.filesBelow(directory, { limit: searchLimit });
   const folders = files.flatMap(({ file }) => (path.basename(file) === 'mix.exs' ? path.dirname(file) : []));
@@ -114,16 +116,16 @@ export async function reviewOf(root: string, host: Pick<Host, 'cwd' | 'note'>, r
   });
 }
 
-function rendered(reviewed: Review, format: (typeof formatNames)[number], evidence: boolean): string {
+function renderReview(reviewed: Review, format: (typeof formatNames)[number], evidence: boolean): string {
   if (format === 'json') return `${JSON.stringify(reviewed, null, 2)}\n`;
   const text = format === 'mermaid' ? reviewMermaid(reviewed) : reviewMarkdown(documentOf(reviewed), evidence);
   return printableLines(text);
 }
 
-function onTerminal(reviewed: Review, evidence: boolean, { stdout, stderr, env }: Host): string {
+function renderForTerminal(reviewed: Review, evidence: boolean, { stdout, stderr, env }: Host): string {
   const colours = coloursFor(stdout, env);
   const text = reviewMarkdown(documentOf(reviewed), evidence, undefined, ({ head, rows }) =>
-    columns(
+    formatTable(
       head,
       rows.map(({ label, at: [at], cells }) => [
         `${label}\n${at ? printable(`${at.path}:${at.line}`) : ''}`,
@@ -132,7 +134,7 @@ function onTerminal(reviewed: Review, evidence: boolean, { stdout, stderr, env }
       stderr.columns || 100,
     ),
   );
-  return highlighted(asTyped(printableLines(text), env), colours, (line) =>
+  return highlightMarkdown(withMixPrefix(printableLines(text), env), colours, (line) =>
     line.replace(/\*\*(.+?)\*\*/, (_, strong: string) => colours.bold(strong)),
   );
 }

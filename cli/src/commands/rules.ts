@@ -1,12 +1,12 @@
 /** `netsplit rules`: lists the lint rules. */
 
-import { editsOf } from '../../../core/lint/explain';
+import { editKindsOf } from '../../../core/lint/explain';
 import { pageOf } from '../../../core/lint/pages/index';
 import { rules as all } from '../../../core/rules/index';
 import { Failure } from '../failure';
 import { severityColour } from '../format/severity-colour';
-import { describeFlags, type Flags, formatOf, helpFlag, type Parsed } from '../options/arguments';
-import type { Tool } from '../output/report';
+import { describeFlags, type Flags, formatOf, helpFlag, type ParsedArguments } from '../options/arguments';
+import type { ToolInfo } from '../output/report';
 import { readTool } from '../output/tool-info';
 import type { ExitStatus, Host } from '../terminal/host';
 import { type Colours, coloursFor } from '../terminal/text';
@@ -24,7 +24,7 @@ ${describeFlags(flags)}
 
 export const rules = defineCommand({ summary: 'list the rules', help, flags, run });
 
-async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined)
     throw new Failure(`\`netsplit rules\` takes no arguments, got \`${extra}\`. For one rule: \`netsplit explain ${extra}\`.`);
@@ -33,7 +33,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   return 0;
 }
 
-function asJson(tool: Tool): string {
+function asJson(tool: ToolInfo): string {
   const entries = all.map((rule) => ({
     id: rule.id,
     summary: rule.summary,
@@ -54,7 +54,7 @@ function asText(colours: Colours): string {
   return all
     .map((rule) => {
       const level = rule.strict ? colours.dim('strict ') : severityColour(colours, rule.severity)(rule.severity.padEnd('warning'.length));
-      const edits = editsOf(rule).join(', ');
+      const edits = editKindsOf(rule).join(', ');
       const fix = edits ? colours.dim(` (fix: ${edits})`) : '';
       return `${colours.bold(rule.id.padEnd(width))}  ${level}  ${rule.category.padEnd('partition-tolerance'.length)}  ${rule.summary}${fix}\n`;
     })

@@ -2,17 +2,17 @@
 import path from 'node:path';
 import type { Verdict, VerifyProgress } from '../../../lab/verify/result';
 import { knowledgeBaseOf } from '../design/knowledge-base';
-import { shownFrom } from '../files/shown-paths';
+import { createPathFormatter } from '../files/shown-paths';
 import { type LabRun, labCommand } from '../lab/command';
-import type { Narration } from '../lab/progress';
+import type { ProgressFormatter } from '../lab/progress';
 import { runInLab } from '../lab/run';
-import { describeFlags, type Parsed } from '../options/arguments';
+import { describeFlags, type ParsedArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 import { occurrencesOf, silencedFailures } from '../verify/findings';
 import { jsonVerify } from '../verify/json';
 import { readVerifyOptions, verifyFlags } from '../verify/options';
-import { record, withoutKnowledgeBase } from '../verify/record';
+import { recordVerifiedFix, withoutKnowledgeBase } from '../verify/record';
 import { formatVerdict, nextStep, reasonLines } from '../verify/text';
 
 const help = `Check a fix: run your race and drill files on the code of a commit and on the working tree, and compare the results.
@@ -45,22 +45,22 @@ export const verify = labCommand({
   run,
 });
 
-const statuses: Readonly<Record<Verdict['verdict'], ExitStatus>> = { fixed: 0, 'not-fixed': 1, worse: 1, 'not-reproduced': 2 };
+const exitStatusByVerdict: Readonly<Record<Verdict['verdict'], ExitStatus>> = { fixed: 0, 'not-fixed': 1, worse: 1, 'not-reproduced': 2 };
 
-const narration: Narration<VerifyProgress> = { isFrequent: true, json: (event) => event, status: ({ text }) => [text] };
+const progressFormatter: ProgressFormatter<VerifyProgress> = { isFrequent: true, json: (event) => event, status: ({ text }) => [text] };
 
-async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
   const { lab, project } = labRun;
   const asked = { ...readVerifyOptions(parsed, labRun, host.cwd), bundle: path.join(host.bundles, 'lab.js') };
   const root = project.requireRoot();
   const knowledgeBase = knowledgeBaseOf(parsed, host);
-  const results = await runInLab(parsed, host, root, narration, (options) => lab.verify({ ...asked, ...options }));
+  const results = await runInLab(parsed, host, root, progressFormatter, (options) => lab.verify({ ...asked, ...options }));
   const ran = withoutKnowledgeBase(results, knowledgeBase);
   const verdict = lab.verdictOf(ran, await silencedFailures(ran, parsed, labRun, host.cwd));
-  const recording = knowledgeBase && record(ran, verdict, knowledgeBase, parsed);
-  const status = statuses[verdict.verdict];
+  const recording = knowledgeBase && recordVerifiedFix(ran, verdict, knowledgeBase, parsed);
+  const status = exitStatusByVerdict[verdict.verdict];
   const isVerbose = parsed.has('verbose');
-  const next = oneLine(nextStep(ran, verdict, { parsed, host, root }, shownFrom(host.cwd, root)));
+  const next = oneLine(nextStep(ran, verdict, { parsed, host, root }, createPathFormatter(host.cwd, root)));
   const grave = verdict.reasons.filter(({ kind }) => kind !== 'accepted' && kind !== 'note');
   await labRun.report({
     root,

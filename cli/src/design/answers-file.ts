@@ -1,26 +1,26 @@
 /** Reads the argument of `--answers`: an answers file, or a decision saved in a knowledge base. */
 import path from 'node:path';
-import { type ReadAnswers, readAnswers } from '../../../design/decide/answers';
+import { type ParsedAnswers, readAnswers } from '../../../design/decide/answers';
 import { type SavedDecision, savedDecisions } from '../../../design/show/saved';
 import { disk } from '../../../host/disk';
 import { Failure } from '../failure';
-import { errorLines, readData } from '../files/data-file';
+import { errorLines, readDataFile } from '../files/data-file';
 import { relativePath } from '../files/shown-paths';
 import { printable } from '../terminal/text';
 
-export interface GivenAnswers extends Omit<ReadAnswers, 'errors'> {
+export interface GivenAnswers extends Omit<ParsedAnswers, 'errors'> {
   /** Present only if the answers come from a saved decision. */
   readonly choices?: SavedDecision['choices'];
 }
 
 /** Matches `FILE.md` and `FILE.md#ID`. */
-export const savedAddress = /^(.+?\.(?:md|markdown))(?:#(.*))?$/i;
+export const savedDecisionPattern = /^(.+?\.(?:md|markdown))(?:#(.*))?$/i;
 
 /** `given` is `FILE` or `FILE.md#ID`; the id may be left out where there is one decision. Throws a Failure for answers with errors. */
-export function answersIn(given: string, cwd: string): GivenAnswers {
-  const [, knowledgeBase, id] = savedAddress.exec(given) ?? [];
+export function loadAnswers(given: string, cwd: string): GivenAnswers {
+  const [, knowledgeBase, id] = savedDecisionPattern.exec(given) ?? [];
   if (knowledgeBase === undefined) {
-    const data = readData(given, 'answers', cwd);
+    const data = readDataFile(given, 'answers', cwd);
     const read = readAnswers(data.value, data.numberSource);
     return read.errors.length > 0 ? data.refuse(read.errors) : read;
   }
@@ -28,13 +28,13 @@ export function answersIn(given: string, cwd: string): GivenAnswers {
   const shown = relativePath(cwd, file);
   const source = disk.read(file);
   if (source.kind !== 'text') throw new Failure(`\`${shown}\` cannot be read: ${source.reason}.`);
-  const saved = chosen(savedDecisions(source.text), id, shown);
+  const saved = selectDecision(savedDecisions(source.text), id, shown);
   if (saved.errors.length === 0) return saved;
   const lines = errorLines(saved.errors, (error) => `${error.path}: ${error.message}`);
   throw new Failure(`the answers of \`${printable(saved.id)}\` in \`${shown}\` contain errors.\n${lines}`);
 }
 
-function chosen(saved: readonly SavedDecision[], id: string | undefined, shown: string): SavedDecision {
+function selectDecision(saved: readonly SavedDecision[], id: string | undefined, shown: string): SavedDecision {
   const [first, second] = saved;
   if (!first) throw new Failure(`\`${shown}\` contains no saved decision.`);
   const ids = printable(saved.map((one) => one.id).join(', '));

@@ -2,12 +2,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { SourceText } from '../../../core/workspace/files';
-import { knowledgeBases, type Section, type Upsert, upsert } from '../../../design/shared/learnings';
+import { knowledgeBases, type Section, type UpsertResult, upsert } from '../../../design/shared/learnings';
 import { bytesOf, disk, reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 import { checkWritable, writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
-import type { Flag, Parsed } from '../options/arguments';
+import type { Flag, ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';
 
 /** The `--write` flag, shared by all commands that can save to the knowledge base. */
@@ -29,7 +29,7 @@ export interface KnowledgeBase {
 }
 
 /** Returns the target of `--write`, or undefined without the flag. Throws a `Failure` up front if the file is not writable. */
-export function knowledgeBaseOf(parsed: Parsed, host: Host): KnowledgeBase | undefined {
+export function knowledgeBaseOf(parsed: ParsedArguments, host: Host): KnowledgeBase | undefined {
   if (!parsed.has('write')) return undefined;
   const file = path.resolve(host.cwd, parsed.value('write') ?? defaultKnowledgeBase(host.cwd));
   const shown = relativePath(host.cwd, file);
@@ -53,11 +53,11 @@ export function knowledgeBaseOf(parsed: Parsed, host: Host): KnowledgeBase | und
 export function saveSection(file: string, section: Section, host: Host): void {
   const shown = relativePath(host.cwd, file);
   const { outcome, notes } = writeSection(file, shown, section, host.cwd);
-  host.note(`${shown}: ${described[outcome]} ${titleOf(section)}.`);
+  host.note(`${shown}: ${outcomeVerbs[outcome]} ${titleOf(section)}.`);
   for (const note of notes) host.note(`${shown}: ${note}`);
 }
 
-const described: Readonly<Record<Upsert['outcome'] | 'created', string>> = {
+const outcomeVerbs: Readonly<Record<UpsertResult['outcome'] | 'created', string>> = {
   created: 'created with',
   appended: 'added',
   replaced: 'updated',
@@ -84,7 +84,7 @@ function writeSection(
   shown: string,
   section: Section,
   cwd: string,
-): { readonly outcome: Upsert['outcome'] | 'created'; readonly notes: readonly string[] } {
+): { readonly outcome: UpsertResult['outcome'] | 'created'; readonly notes: readonly string[] } {
   try {
     if (!existsSync(file)) {
       const { text, notes } = upsert('', section);

@@ -1,9 +1,9 @@
 /** The wizard's terminal prompts. The current recommendation is shown after every answer. */
 import { createInterface } from 'node:readline/promises';
 import { didYouMean } from '../../../core/text/nearest';
-import { askedNext, decide, fits } from '../../../design/decide/decide';
+import { decide, isGoodFit, nextQuestionToAsk } from '../../../design/decide/decide';
 import { type KindChoice, kindChoices, searchKinds } from '../../../design/decide/kind-search';
-import { answerTo, type Read, unknown } from '../../../design/decide/situation';
+import { type ParseResult, parseAnswer, unknown } from '../../../design/decide/situation';
 import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
 import { capLabel } from '../../../design/evaluate/guarantee';
 import { Failure } from '../failure';
@@ -33,7 +33,7 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
     for await (const line of lines) {
       const { next: question } = decision;
       if (!question) return decision;
-      const read = readLine(question, line);
+      const read = parseAnswerLine(question, line);
       if ('expected' in read && question.id === 'kind') {
         stderr.write(`${matchesText(line.trim(), colours)}\n`);
         lines.prompt();
@@ -43,9 +43,9 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
       else {
         answers = { ...answers, [question.id]: read.value };
         decision = decide(answers, project);
-        if (!askedNext(decision, answers) || !decision.recommended) return decision;
+        if (!nextQuestionToAsk(decision, answers) || !decision.recommended) return decision;
         const option = decision.nothingFits ? 'none' : decision.recommended.option;
-        stderr.write(`\n${option === shown ? 'The recommendation is unchanged.' : shortAnswer(decision.recommended, colours)}\n`);
+        stderr.write(`\n${option === shown ? 'The recommendation is unchanged.' : shortRecommendation(decision.recommended, colours)}\n`);
         shown = option;
       }
       ask(decision.next ?? question);
@@ -57,8 +57,8 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
   throw new Failure('input ended before the last question. Nothing was written.');
 }
 
-function shortAnswer({ sentence, name, score, guarantee }: Recommendation, colours: Colours): string {
-  if (!fits({ score })) return colours.bold(sentence);
+function shortRecommendation({ sentence, name, score, guarantee }: Recommendation, colours: Colours): string {
+  if (!isGoodFit({ score })) return colours.bold(sentence);
   return `${colours.bold(printable(sentence))}\n${name}, ${score} of 10. ${capLabel(guarantee)}.`;
 }
 
@@ -102,7 +102,7 @@ function questionText({ text, help, kind, choices = [], range }: Question, colou
 }
 
 /** Parses a typed line as the answer to a question. Choices may be given by number or by id. */
-function readLine(question: Question, line: string): Read {
+function parseAnswerLine(question: Question, line: string): ParseResult {
   const typed = line.trim().toLowerCase();
   const { kind, choices = [] } = question;
   const chosen = (word: string): string => choices[Number(word) - 1]?.id ?? word;
@@ -111,5 +111,5 @@ function readLine(question: Question, line: string): Read {
     if (kind === 'yes-no' || kind === 'number') return typed;
     return kind === 'many' ? typed.split(/[\s,]+/).map(chosen) : chosen(typed);
   };
-  return answerTo(question, value());
+  return parseAnswer(question, value());
 }

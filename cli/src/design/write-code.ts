@@ -4,15 +4,15 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import { type Change, type Changes, changesFor, conflictIn } from '../../../design/code/changes';
-import { startText } from '../../../design/code/code';
+import { childrenToStartText } from '../../../design/code/code';
 import { dependencyText } from '../../../design/code/mix-file';
 import type { Code, CodeFile } from '../../../design/code/types';
 import { disk, reasonOf } from '../../../host/disk';
-import { isWithin, upwards } from '../../../host/paths';
+import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
-import { placeOf, writeFile } from '../files/atomic-write';
+import { resolveWriteTarget, writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
 import { printableLines } from '../terminal/text';
@@ -44,13 +44,15 @@ export async function writeCode(
 
   const listed = (files: readonly CodeFile[]) => files.map((file) => `${shown(file)}: ${file.what}`);
   const none = `there is no code for this decision. ${code.none ?? ''}`.trimEnd();
-  const start = apply && edited.length > 0 ? undefined : startText(code);
+  const start = apply && edited.length > 0 ? undefined : childrenToStartText(code);
   host.note(
-    [code.files.length === 0 ? none : `wrote ${counted(created.length, 'file')}.`, ...listed(created), ...(start ? [start] : [])].join(
-      '\n',
-    ),
+    [
+      code.files.length === 0 ? none : `wrote ${countWithNoun(created.length, 'file')}.`,
+      ...listed(created),
+      ...(start ? [start] : []),
+    ].join('\n'),
   );
-  if (apply && edited.length > 0) host.note([`changed ${counted(edited.length, 'file')}.`, ...listed(edited)].join('\n'));
+  if (apply && edited.length > 0) host.note([`changed ${countWithNoun(edited.length, 'file')}.`, ...listed(edited)].join('\n'));
   if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
     host.note(`add to \`deps\` in mix.exs:\n${code.dependencies.map(dependencyText).join(',\n')}`);
   if (code.notes.length > 0) host.note(`remaining steps:\n${code.notes.map((note) => `* ${note}`).join('\n')}`);
@@ -60,7 +62,7 @@ export async function writeCode(
   // Neither `patch` nor git accepts a path with `..`, so make the paths relative to a folder that contains all files.
   const patched = [...edited, ...differing];
   const holdsAll = (folder: string) => patched.every((file) => isWithin(folder, path.join(root, file.path)));
-  const base = upwards(isWithin(host.cwd, root) ? host.cwd : root).find(holdsAll) ?? root;
+  const base = selfAndAncestors(isWithin(host.cwd, root) ? host.cwd : root).find(holdsAll) ?? root;
   const advice =
     conflict ??
     `${applying === 'never' ? 'Pipe' : 'Run again with `--apply`, or pipe'} this diff to \`patch -p1\` or \`git apply\`${base === host.cwd ? '' : ` in ${base}`}.`;
@@ -109,7 +111,7 @@ function writeAll(files: readonly (CodeFile | Change)[], root: string, { cwd }: 
     const target = path.join(root, file.path);
     const before = 'before' in file ? Buffer.from(file.before) : undefined;
     try {
-      placeOf(target, cwd);
+      resolveWriteTarget(target, cwd);
       for (const folder of missingFolders(path.dirname(target))) {
         mkdirSync(folder);
         undo.push(() => readdirSync(folder).length === 0 && rmdirSync(folder));

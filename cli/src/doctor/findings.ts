@@ -1,24 +1,24 @@
 /** A diagnosis as ordinary findings: one for each cause, at its first evidence in the project, or else in the input. */
-import type { Asked } from '../../../core/lint/configuration';
+import type { UserSettings } from '../../../core/lint/configuration';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule, Severity } from '../../../core/lint/rule';
 import type { Cause, Likelihood, Observation } from '../../../doctor/diagnosis';
-import { comparePaths, type Shown } from '../files/shown-paths';
+import { comparePaths, type PathFormatter } from '../files/shown-paths';
 import { type Document, documentOf, type Findings, lineRange } from '../output/report';
 import { oneLine, printable } from '../terminal/text';
 
 const severityOf: Readonly<Record<Likelihood, Severity>> = { certain: 'error', likely: 'warning', possible: 'info' };
 
 /** The inputs needed to turn a piece of evidence into a location. */
-export interface Sources {
+export interface EvidenceSources {
   /** The fallback path for evidence without a location, such as the probe's: the first log, or else `mix.exs`. */
   readonly input: string;
-  readonly shown: Shown;
+  readonly shown: PathFormatter;
   /** The text of a file of the project. */
   textOf(file: string): string;
 }
 
-interface Located {
+interface EvidenceLocation {
   readonly message: string;
   readonly path: string;
   readonly line: number;
@@ -26,7 +26,12 @@ interface Located {
   readonly inProject?: string;
 }
 
-export function findingsFrom(causes: readonly Cause[], rules: readonly Rule[], { levels }: Asked, sources: Sources): Findings {
+export function findingsFrom(
+  causes: readonly Cause[],
+  rules: readonly Rule[],
+  { levels }: UserSettings,
+  sources: EvidenceSources,
+): Findings {
   const located = causes.map((cause) => {
     const all = cause.evidence.map((observation) => locate(observation, sources));
     const main = all.find(({ inProject }) => inProject !== undefined) ?? all[0] ?? locate({ text: '' }, sources);
@@ -36,7 +41,7 @@ export function findingsFrom(causes: readonly Cause[], rules: readonly Rule[], {
     located.flatMap(({ main, all }) => [main, ...all]),
     sources,
   );
-  const rangeOf = ({ path, line }: Located) => {
+  const rangeOf = ({ path, line }: EvidenceLocation) => {
     const document = documents.get(path) ?? documentOf('');
     return lineRange(document, document.lineNumbers ? document.lineNumbers.indexOf(line) + 1 : line);
   };
@@ -55,7 +60,7 @@ export function findingsFrom(causes: readonly Cause[], rules: readonly Rule[], {
   return { results, documents };
 }
 
-function locate({ text, log, place }: Observation, { input, shown }: Sources): Located {
+function locate({ text, log, place }: Observation, { input, shown }: EvidenceSources): EvidenceLocation {
   const message = oneLine(text);
   if (place) return { message, path: shown(place.path), line: place.line, inProject: place.path };
   return { message, path: printable(log ? (log.file ?? '-') : input), line: log?.line ?? 1 };
@@ -64,7 +69,7 @@ function locate({ text, log, place }: Observation, { input, shown }: Sources): L
 /**
  * Builds a document for each cited file. For a log it keeps only the cited line numbers, because a log may be large and contain secrets.
  */
-function documentsOf(all: readonly Located[], { textOf }: Sources): ReadonlyMap<string, Document> {
+function documentsOf(all: readonly EvidenceLocation[], { textOf }: EvidenceSources): ReadonlyMap<string, Document> {
   const documents = new Map<string, Document>();
   for (const { path, inProject } of all) {
     if (documents.has(path)) continue;

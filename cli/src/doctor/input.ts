@@ -8,12 +8,12 @@ import { headSize, logEncodingOf } from '../../../doctor/log/encoding';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 
-type Bytes = AsyncIterable<Buffer>;
+type ByteStream = AsyncIterable<Buffer>;
 
-export const bytesOfFile = (file: string): Bytes => createReadStream(file);
+export const bytesOfFile = (file: string): ByteStream => createReadStream(file);
 
 /** Passes the bytes through, calling `onRead` with the running total. */
-export async function* metered(source: Bytes, onRead: (bytes: number) => void): Bytes {
+export async function* withByteCount(source: ByteStream, onRead: (bytes: number) => void): ByteStream {
   let total = 0;
   for await (const bytes of source) {
     total += bytes.length;
@@ -26,7 +26,7 @@ export async function* metered(source: Bytes, onRead: (bytes: number) => void): 
  * Decodes `source` and passes the text to `push`. Returns whether it had anything but white space. On unreadable input, throws a `Failure`
  * that starts with `shown`.
  */
-export async function streamText(source: Bytes, shown: string, push: (text: string) => void): Promise<boolean> {
+export async function streamText(source: ByteStream, shown: string, push: (text: string) => void): Promise<boolean> {
   try {
     let { head, all } = await peek(source);
     if (head.toString('hex', 0, 2) === '1f8b') ({ head, all } = await peek(pipeline(Readable.from(all), createGunzip(), () => undefined)));
@@ -56,7 +56,7 @@ export function finishReading(reader: Doctor, project: KnownProject | undefined)
   }
 }
 
-async function peek(source: Bytes): Promise<{ readonly head: Buffer; readonly all: Bytes }> {
+async function peek(source: ByteStream): Promise<{ readonly head: Buffer; readonly all: ByteStream }> {
   const iterator = source[Symbol.asyncIterator]();
   let head = Buffer.alloc(0);
   while (head.length < headSize) {

@@ -3,8 +3,8 @@ import path from 'node:path';
 import { formationOf } from '../../../core/project/formation/formation';
 import type { Formation, Row } from '../../../core/project/formation/model';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
-import { isElixir, kindOf } from '../../../core/project/manifests';
-import { ownNamesOf } from '../../../core/project/own-names';
+import { isElixir, manifestKindOf } from '../../../core/project/manifests';
+import { resolvePlaceholderNames } from '../../../core/project/own-names';
 import { exclusionOf } from '../../../core/project/production';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
@@ -42,7 +42,7 @@ export async function readProject(
     line: positionAt(before.documents.get(shown)?.starts ?? [0], range.start).line,
   }));
   const inProduction = findings.filter((finding) => !exclusionOf(project.code, project, finding));
-  return { findings: inProduction, formation: formationOf(project), names: ownNamesOf(project) };
+  return { findings: inProduction, formation: formationOf(project), names: resolvePlaceholderNames(project) };
 }
 
 export function summariesOf(formation: Formation): readonly DeploymentSummary[] {
@@ -56,18 +56,18 @@ export function summariesOf(formation: Formation): readonly DeploymentSummary[] 
  * If no cause was found, returns the first input that is really an Elixir or deployment file of a project. "No known cause" would wrongly
  * suggest that the file had been checked.
  */
-export async function mistakenForLog(
+export async function findFileMistakenForLog(
   { source, causes }: Diagnosis,
   files: readonly string[],
   cwd: string,
 ): Promise<{ readonly file: string; readonly root: string } | undefined> {
-  // Exclude logs by extension first, because `kindOf` classifies nearly any file in `rel` as a script.
+  // Exclude logs by extension first, because `manifestKindOf` classifies nearly any file in `rel` as a script.
   const candidates = files.filter((file) => file !== '-' && !/\.(?:log|txt)(?:\.\d{1,9})?$/.test(file));
   if (source !== 'log' || causes.length > 0 || candidates.length === 0) return undefined;
   const { workspace } = await openWorkspace(cwd, candidates);
   for (const file of candidates) {
     const root = await workspace.projects.rootOf(directoryAt(file, cwd));
-    if (root !== undefined && (isElixir(file) || kindOf(relativePath(root, path.resolve(cwd, file))))) return { file, root };
+    if (root !== undefined && (isElixir(file) || manifestKindOf(relativePath(root, path.resolve(cwd, file))))) return { file, root };
   }
   return undefined;
 }

@@ -1,8 +1,8 @@
 /** Renders a diagnosis for a terminal. Any text may come from a log, so control characters are made printable before colours are added. */
 
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import { type Cause, type Diagnosis, type NodeView, type Observation, undecidedText } from '../../../doctor/diagnosis';
-import type { Shown } from '../files/shown-paths';
+import type { PathFormatter } from '../files/shown-paths';
 import { describeFindings, type Summary, severities } from '../output/report';
 import { type Colours, oneLine, printableLines } from '../terminal/text';
 import type { DeploymentSummary } from './project';
@@ -13,19 +13,19 @@ export interface FullDiagnosis extends Diagnosis {
 }
 
 /** After this many causes, those that are only `possible` are listed by title alone. */
-const shownInFull = 3;
+const causesShownInFull = 3;
 
-const nothingFound: Readonly<Record<Diagnosis['source'], string>> = {
+const noCauseMessages: Readonly<Record<Diagnosis['source'], string>> = {
   project: 'No contradiction found in the files. They cannot show the network or the secrets.',
   log: 'No known cause in this log.',
   probe: 'No cause found in the running cluster.',
   symptom: 'No cause found.',
 };
 
-function withoutCause({ source, checked }: Diagnosis): string {
-  if (!checked) return nothingFound[source];
+function describeNoCause({ source, checked }: Diagnosis): string {
+  if (!checked) return noCauseMessages[source];
   const verdict = !checked.isNothing
-    ? nothingFound[source]
+    ? noCauseMessages[source]
     : source === 'log'
       ? 'No known cause in this log, but nothing was checked.'
       : 'Nothing was checked.';
@@ -34,13 +34,13 @@ function withoutCause({ source, checked }: Diagnosis): string {
 
 /** The summary line: `1 error, 2 info. 3 causes.` */
 export function describeDiagnosis(diagnosis: Diagnosis, summary: Summary): string {
-  if (diagnosis.causes.length === 0) return withoutCause(diagnosis);
+  if (diagnosis.causes.length === 0) return describeNoCause(diagnosis);
   const reported = severities.reduce((sum, severity) => sum + summary[severity], 0);
-  return `${describeFindings(summary)}${reported > 0 ? ` ${counted(reported, 'cause')}.` : ''}`;
+  return `${describeFindings(summary)}${reported > 0 ? ` ${countWithNoun(reported, 'cause')}.` : ''}`;
 }
 
 /** Rewrites the diagnosis's project-relative paths for display. */
-export function withShownPaths(diagnosis: FullDiagnosis, shown: Shown): FullDiagnosis {
+export function withShownPaths(diagnosis: FullDiagnosis, shown: PathFormatter): FullDiagnosis {
   const { source, causes, unknown, deployments = [] } = diagnosis;
   const moved = <Item extends Pick<Observation, 'place'>>(item: Item): Item =>
     item.place ? { ...item, place: { ...item.place, path: shown(item.place.path) } } : item;
@@ -53,9 +53,14 @@ export function withShownPaths(diagnosis: FullDiagnosis, shown: Shown): FullDiag
   };
 }
 
-export function diagnosisText(diagnosis: FullDiagnosis, colours: Colours, showsAll: boolean, conclusion = withoutCause(diagnosis)): string {
+export function diagnosisText(
+  diagnosis: FullDiagnosis,
+  colours: Colours,
+  showsAll: boolean,
+  conclusion = describeNoCause(diagnosis),
+): string {
   const { source, checked, causes, unknown, nodes = [], deployments = [] } = diagnosis;
-  const inFull = causes.filter(({ likelihood }, index) => showsAll || index < shownInFull || likelihood !== 'possible');
+  const inFull = causes.filter(({ likelihood }, index) => showsAll || index < causesShownInFull || likelihood !== 'possible');
   const others = causes.filter((cause) => !inFull.includes(cause));
   const list = (heading: string, items: readonly string[]) =>
     items.length > 0 ? [[colours.bold(heading), ...items.map((item) => `  - ${oneLine(item)}`)]] : [];

@@ -3,10 +3,10 @@ import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import { disk } from '../../../host/disk';
 import type { Survey } from '../../../lab/history/traffic';
-import { folderOf } from '../cache/user-folder';
+import { userCacheFolder } from '../cache/user-folder';
 import { Failure } from '../failure';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
@@ -14,7 +14,7 @@ import { oneLine } from '../terminal/text';
 export function surveyText({ functions, leftOut }: Survey): string {
   return [
     functions.length > 0
-      ? `--explore calls ${counted(functions.length, 'function')} with arguments that it makes up:`
+      ? `--explore calls ${countWithNoun(functions.length, 'function')} with arguments that it makes up:`
       : '--explore finds no function to call.',
     ...functions.map((name) => `  ${oneLine(name)}`),
     ...(functions.length > 0
@@ -31,7 +31,7 @@ export function surveyText({ functions, leftOut }: Survey): string {
 /** Throws a `Failure` unless the user agrees. Without a terminal, the flag is the consent. */
 export async function askToExplore({ functions }: Survey, root: string, host: Host, signal: AbortSignal | undefined): Promise<void> {
   if (!host.stdin.isTTY || !host.stderr.isTTY) return;
-  const file = path.join(folderOf(host.env), 'explored', createHash('sha256').update(root).digest('hex').slice(0, 16));
+  const file = path.join(userCacheFolder(host.env), 'explored', createHash('sha256').update(root).digest('hex').slice(0, 16));
   const stored = disk.read(file);
   const allowed = stored.kind === 'text' ? stored.text.split('\n') : [];
   const added = functions.filter((name) => !allowed.includes(name));

@@ -1,6 +1,6 @@
 /** Maps each kind of drill failure to the lint rules whose findings can explain it. */
 
-const splitBrain = [
+const splitBrainRules = [
   'election-without-quorum',
   'election-by-node-order',
   'leader-never-steps-down',
@@ -10,11 +10,16 @@ const splitBrain = [
   'horde-quorum-not-enforced',
   'swarm-static-quorum-misconfigured',
 ];
-const ignoredConflict = ['horde-name-conflict-swallowed', 'global-conflict-message-unhandled', 'swarm-message-unhandled'];
-const discardedCopy = ['global-default-resolver-kills', 'syn-wall-clock-conflict', 'clock-wall-conflict-winner'];
-const unsynced = ['crdt-one-way-neighbours', 'crdt-neighbours-overwrite', 'crdt-sync-size-limited', 'horde-members-missing'];
-const missedNode = ['nodeup-without-node-list', 'node-list-before-discovery', 'monitor-nodes-message-shape', 'nodedown-handled-as-nodeup'];
-const crash = [
+const ignoredConflictRules = ['horde-name-conflict-swallowed', 'global-conflict-message-unhandled', 'swarm-message-unhandled'];
+const discardedCopyRules = ['global-default-resolver-kills', 'syn-wall-clock-conflict', 'clock-wall-conflict-winner'];
+const unsyncedReplicaRules = ['crdt-one-way-neighbours', 'crdt-neighbours-overwrite', 'crdt-sync-size-limited', 'horde-members-missing'];
+const missedNodeRules = [
+  'nodeup-without-node-list',
+  'node-list-before-discovery',
+  'monitor-nodes-message-shape',
+  'nodedown-handled-as-nodeup',
+];
+const crashRules = [
   'node-event-unhandled',
   'remote-call-exit-uncaught',
   'remote-call-exit-unhandled',
@@ -27,33 +32,33 @@ const crash = [
 
 /** For each rule of a drill, the rules of `check` whose findings can cause such a failure, the likeliest first. */
 export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
-  'drill-application-exits': [...crash, 'global-name-already-started'],
+  'drill-application-exits': [...crashRules, 'global-name-already-started'],
   'drill-assertion-fails': [],
   'drill-boot-fails': ['global-name-already-started', 'mnesia-schema-from-visible-nodes', 'rpc-infinite-timeout'],
-  'drill-calls-fail': [...crash.slice(1), 'global-singleton-no-takeover'],
+  'drill-calls-fail': [...crashRules.slice(1), 'global-singleton-no-takeover'],
   'drill-dead-node-listed': ['nodedown-handled-as-nodeup', 'monitor-nodes-message-shape'],
   'drill-deadlock': ['rpc-infinite-timeout', 'global-lock-never-released', 'tracker-diff-blocking'],
-  'drill-invariant-broken': [...splitBrain, 'clock-wall-lease', 'bootstrap-by-sleep', 'global-lock-as-cluster-mutex'],
+  'drill-invariant-broken': [...splitBrainRules, 'clock-wall-lease', 'bootstrap-by-sleep', 'global-lock-as-cluster-mutex'],
   'drill-mnesia-split': ['mnesia-no-partition-strategy', 'mnesia-split-not-healed', 'mnesia-schema-from-visible-nodes'],
-  'drill-process-crashes': crash,
-  'drill-process-duplicated': [...ignoredConflict, 'register-result-ignored', 'horde-members-missing', 'syn-wall-clock-conflict'],
-  'drill-process-lost': ['global-singleton-no-takeover', ...ignoredConflict, 'quorum-forgets-self', 'quorum-over-strict'],
+  'drill-process-crashes': crashRules,
+  'drill-process-duplicated': [...ignoredConflictRules, 'register-result-ignored', 'horde-members-missing', 'syn-wall-clock-conflict'],
+  'drill-process-lost': ['global-singleton-no-takeover', ...ignoredConflictRules, 'quorum-forgets-self', 'quorum-over-strict'],
   'drill-state-differs': [
-    ...unsynced,
-    ...missedNode,
+    ...unsyncedReplicaRules,
+    ...missedNodeRules,
     'cache-cleared-on-one-node',
     'hash-ring-forgets-self',
     'ra-machine-nondeterministic',
     'bootstrap-by-sleep',
   ],
-  'drill-state-lost': [...discardedCopy, 'rows-wiped-at-start', 'ra-config-durability', 'hash-ring-by-modulo'],
+  'drill-state-lost': [...discardedCopyRules, 'rows-wiped-at-start', 'ra-config-durability', 'hash-ring-by-modulo'],
   'drill-state-lost-at-deploy': [],
-  'drill-state-on-one-node': ['cache-cleared-on-one-node', 'session-on-one-node', 'upload-on-one-node', ...unsynced],
-  'drill-state-reset': discardedCopy,
+  'drill-state-on-one-node': ['cache-cleared-on-one-node', 'session-on-one-node', 'upload-on-one-node', ...unsyncedReplicaRules],
+  'drill-state-reset': discardedCopyRules,
   'drill-stop-hangs': ['rpc-infinite-timeout'],
   'drill-versions-clash': ['remote-anonymous-function'],
   'drill-views-differ': [
-    ...missedNode,
+    ...missedNodeRules,
     'horde-members-missing',
     'libcluster-never-reconnects',
     'libcluster-strategy-gives-up',
@@ -62,13 +67,13 @@ export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   ],
   'drill-write-duplicated': ['ra-timeout-as-failure'],
   'drill-write-lost': [
-    ...discardedCopy,
-    ...unsynced,
+    ...discardedCopyRules,
+    ...unsyncedReplicaRules,
     'crdt-read-modify-write',
     'mnesia-dirty-read-modify-write',
     'mnesia-no-partition-strategy',
     'kv-get-then-put',
     'ra-config-durability',
-    ...splitBrain,
+    ...splitBrainRules,
   ],
 };

@@ -6,24 +6,24 @@ import { limits } from '../../../core/text/limits';
 import { readRegularFile } from '../../../host/disk';
 import type { DrillHistory, HistoryFile } from '../../../lab/history/drill';
 import type * as Lab from '../../../lab/index';
-import { folderOf, removeOldest } from '../cache/user-folder';
+import { removeOldest, userCacheFolder } from '../cache/user-folder';
 import { Failure } from '../failure';
 import { writeFile } from '../files/atomic-write';
 import type { Problem } from '../lab/command';
-import type { Parsed } from '../options/arguments';
-import { writing, writtenBy } from '../options/output-paths';
+import type { ParsedArguments } from '../options/arguments';
+import { outputNameByFlag, writeOrFail } from '../options/output-paths';
 import type { Host } from '../terminal/host';
 
 /**
  * Writes the file for `--history` or `--html`, if the flag is given. A write error is returned as a problem, so that the run is still
  * reported.
  */
-export function writeAsked(parsed: Parsed, flag: 'history' | 'html', textOf: () => string, cwd: string): readonly Problem[] {
+export function writeFileForFlag(parsed: ParsedArguments, flag: 'history' | 'html', textOf: () => string, cwd: string): readonly Problem[] {
   const file = parsed.value(flag);
   if (file === undefined) return [];
   const text = textOf();
   try {
-    writing(writtenBy[flag], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
+    writeOrFail(outputNameByFlag[flag], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
     return [];
   } catch (error) {
     return [{ message: (error as Failure).message }];
@@ -57,7 +57,7 @@ export function readHistory(file: string, cwd: string, lab: typeof Lab): readonl
 /** Writes an HTML timeline to the cache folder, and evicts the oldest. Returns its path, or undefined if the cache is not writable. */
 export function cachePicture(html: string, root: string, env: Host['env']): string | undefined {
   try {
-    const named = path.join(folderOf(env), 'pictures');
+    const named = path.join(userCacheFolder(env), 'pictures');
     mkdirSync(named, { recursive: true, mode: 0o700 });
     const folder = realpathSync(named);
     const time = new Date().toISOString().slice(0, 19).replace(/[-:]/g, '');

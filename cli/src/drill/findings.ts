@@ -10,22 +10,23 @@ import type { DrillFailure, DrillResult, PossibleCause } from '../../../lab/dril
 import type { DrillHistory } from '../../../lab/history/drill';
 import type { Place } from '../../../lab/history/place';
 import type * as Lab from '../../../lab/index';
-import type { Shown } from '../files/shown-paths';
+import type { PathFormatter } from '../files/shown-paths';
 import type { Problem } from '../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
 import { severities } from '../output/report';
-import { type Candidate, possibleCausesOf } from './possible-causes';
+import { type CauseCandidate, possibleCausesOf } from './possible-causes';
 
-export interface Judged {
+export interface JudgedDrill {
   readonly history: DrillHistory;
   readonly result: DrillResult;
   picture(): Picture;
 }
 
-export function judged(history: DrillHistory, root: string, lab: typeof Lab): Judged {
+export function judgeDrill(history: DrillHistory, root: string, lab: typeof Lab): JudgedDrill {
   const verdict = lab.judge(history);
   // A drill that was stopped before its first scenario has no coverage or gaps to report.
-  const result = verdict.status === 'not-run' && history.stopped ? { ...verdict, coverage: [], gaps: [] } : withPointer(verdict, root);
+  const result =
+    verdict.status === 'not-run' && history.stopped ? { ...verdict, coverage: [], gaps: [] } : withFromTestsHint(verdict, root);
   let picture: Picture | undefined;
   return { history, result, picture: () => (picture ??= lab.pictureOf(history, result, (place) => lineAt(place, root))) };
 }
@@ -38,7 +39,7 @@ export function usesPhoenix(root: string): boolean {
 }
 
 /** Recommends `--from-tests` if a Phoenix application merely survived: its workload is requests, which only its tests make. */
-function withPointer(result: DrillResult, root: string): DrillResult {
+function withFromTestsHint(result: DrillResult, root: string): DrillResult {
   if (!result.scenarios.some(({ status }) => status === 'survived') || !usesPhoenix(root)) return result;
   const pointer =
     'This drill made no requests. `netsplit drill --from-tests` serves the requests and LiveViews of your tests from two nodes.';
@@ -46,13 +47,13 @@ function withPointer(result: DrillResult, root: string): DrillResult {
 }
 
 /** Adds possible causes to each failure whose source file exists. The timeline links to them; other reports list them in `details`. */
-export function explained(
-  { history, result }: Judged,
-  candidates: readonly Candidate[],
+export function withPossibleCauses(
+  { history, result }: JudgedDrill,
+  candidates: readonly CauseCandidate[],
   root: string,
-  shown: Shown,
+  shown: PathFormatter,
   lab: typeof Lab,
-): Judged {
+): JudgedDrill {
   const failures = result.failures.map((failure): DrillFailure => {
     const possibleCauses = existsSync(path.resolve(root, failure.place.path)) ? possibleCausesOf(failure, candidates) : [];
     return possibleCauses.length > 0 ? { ...failure, possibleCauses } : failure;
@@ -82,7 +83,7 @@ export type DrillFinding = LabFinding<DrillFailure, DrillResult>;
 export const drillFindingsOf = labFindingsOf<DrillFailure, DrillResult>;
 
 /** Returns all failures, sorted by severity and then by fewest steps. */
-export function occurrencesOf(drills: readonly Judged[]): readonly Occurrence<DrillFailure, DrillResult>[] {
+export function occurrencesOf(drills: readonly JudgedDrill[]): readonly Occurrence<DrillFailure, DrillResult>[] {
   const rankOf = ({ severity }: DrillFailure) => severities.indexOf(severity);
   const all = drills.flatMap(({ result }) => result.failures);
   return drills
@@ -111,11 +112,11 @@ function relatedOf({ steps, possibleCauses = [] }: DrillFailure): Occurrence['re
 }
 
 /** The first reason why the run ended early. */
-export const stopOf = (drills: readonly Judged[]): DrillHistory['stopped'] =>
+export const firstStopReason = (drills: readonly JudgedDrill[]): DrillHistory['stopped'] =>
   drills.find(({ history }) => history.stopped)?.history.stopped;
 
 /** Lists the scenarios that were inconclusive or did not run. One that does not apply to the application counts only if no other ran. */
-export function problemsOf(drills: readonly Judged[], isShard: boolean): readonly Problem[] {
+export function problemsOf(drills: readonly JudgedDrill[], isShard: boolean): readonly Problem[] {
   const inconclusive = drills.flatMap(({ history, result: { drill, scenarios } }) => {
     const reasons = new Map<string, string[]>();
     for (const { status, scenario, reason = '' } of scenarios)

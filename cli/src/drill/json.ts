@@ -1,37 +1,40 @@
 /** The JSON report of `netsplit drill`: that of `check`, plus the drills. See docs/formats.md. */
 
 import type { DrillFailure } from '../../../lab/drill/result';
-import type { DrillHistory, Outline } from '../../../lab/history/drill';
-import type { Shown } from '../files/shown-paths';
+import type { DrillHistory, DrillOutline } from '../../../lab/history/drill';
+import type { PathFormatter } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
-import { amountsOf } from '../lab/text';
+import { countByStatus } from '../lab/text';
 import type { Report } from '../output/report';
-import { drillFindingsOf, type Judged, stopOf } from './findings';
-import { statuses } from './text';
+import { drillFindingsOf, firstStopReason, type JudgedDrill } from './findings';
+import { drillStatuses } from './text';
 
-export function jsonDrills(report: Report, drills: readonly Judged[], shown: Shown): object {
+export function jsonDrills(report: Report, drills: readonly JudgedDrill[], shown: PathFormatter): object {
   const { findings, summary, ...rest } = jsonReport(report);
   const details = drillFindingsOf(report).map(({ finding: { failure, occurrences } }) => ({
     drill: { ...jsonFailure(failure, shown), drills: [...new Set(occurrences.map(({ source }) => source.drill.id))] },
   }));
   const results = drills.map(({ result }) => result);
   const scenarios = results.flatMap((result) => result.scenarios);
-  const stop = stopOf(drills);
+  const stop = firstStopReason(drills);
   return {
     ...rest,
     findings: findings.map((finding, index) => ({ ...finding, ...details[index] })),
     drills: drills.map((drill) => jsonDrill(drill, shown)),
     ...(stop && { stopped: stop.why }),
-    summary: { ...summary, drills: amountsOf(statuses, results), scenarios: amountsOf(statuses, scenarios) },
+    summary: { ...summary, drills: countByStatus(drillStatuses, results), scenarios: countByStatus(drillStatuses, scenarios) },
   };
 }
 
-export function jsonOutline({ id, name, place }: Outline, shown: Shown): object {
+export function jsonOutline({ id, name, place }: DrillOutline, shown: PathFormatter): object {
   return { id, name, ...jsonPlace(place, shown) };
 }
 
-export function jsonDrill({ history, result: { drill, failures, splitRead: _, ...rest }, picture }: Judged, shown: Shown): object {
+export function jsonDrill(
+  { history, result: { drill, failures, splitRead: _, ...rest }, picture }: JudgedDrill,
+  shown: PathFormatter,
+): object {
   return {
     ...jsonOutline(drill, shown),
     nodes: drill.nodes,
@@ -50,14 +53,14 @@ export function jsonDrill({ history, result: { drill, failures, splitRead: _, ..
 }
 
 /** Returns the distinct results of the `on` calls in a scripted drill. */
-function scriptAnswers({ clusters }: DrillHistory, shown: Shown): readonly object[] {
+function scriptAnswers({ clusters }: DrillHistory, shown: PathFormatter): readonly object[] {
   const answers = clusters
     .flatMap(({ events }) => events.filter((event) => event.type === 'script-call'))
     .map(({ node, text, outcome, answer, place }) => ({ node, text, outcome, answer, ...jsonPlace(place, shown) }));
   return [...new Map(answers.map((each) => [JSON.stringify(each), each])).values()];
 }
 
-export function jsonFailure({ place, steps, possibleCauses, ...rest }: DrillFailure, shown: Shown): object {
+export function jsonFailure({ place, steps, possibleCauses, ...rest }: DrillFailure, shown: PathFormatter): object {
   return {
     ...rest,
     ...jsonPlace(place, shown),

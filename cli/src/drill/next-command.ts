@@ -1,26 +1,26 @@
 /** The next-step advice that ends a drill's terminal report. It is not sent as an event, so editors never show it. */
-import { enumerated } from '../../../core/text/words';
-import { shownFrom } from '../files/shown-paths';
-import { afterYourFix, commandFor, type Ending, toVerify, typed } from '../lab/next-command';
-import { firstOf } from '../lab/summary';
+import { joinWithAnd } from '../../../core/text/words';
+import { createPathFormatter } from '../files/shown-paths';
+import { commandFor, formatCommand, type NextStepContext, rerunAdvice, verifyAdvice } from '../lab/next-command';
+import { abbreviateList } from '../lab/summary';
 import type { Report } from '../output/report';
-import { drillFindingsOf, type Judged, stopOf, usesPhoenix } from './findings';
+import { drillFindingsOf, firstStopReason, type JudgedDrill, usesPhoenix } from './findings';
 
-const faults = { cut: 'cut', kill: 'kill', freeze: 'freeze', rolling: 'redeploy' } as const;
+const scenarioVerbs = { cut: 'cut', kill: 'kill', freeze: 'freeze', rolling: 'redeploy' } as const;
 
-export function nextStep(report: Report, drills: readonly Judged[], ending: Ending): string {
+export function nextStep(report: Report, drills: readonly JudgedDrill[], ending: NextStepContext): string {
   const { parsed, root, host } = ending;
-  const shown = shownFrom(host.cwd, root);
+  const shown = createPathFormatter(host.cwd, root);
   const results = drills.map(({ result }) => result);
-  const again = parsed.has('render') ? 'After your fix, run the drill again.' : afterYourFix(ending);
+  const again = parsed.has('render') ? 'After your fix, run the drill again.' : rerunAdvice(ending);
   const hasFile = results.some(({ drill }) => drill.place);
-  const verify = parsed.has('render') ? again : toVerify(ending, hasFile);
+  const verify = parsed.has('render') ? again : verifyAdvice(ending, hasFile);
   const findings = drillFindingsOf(report);
   const cause = findings.flatMap(({ finding }) => finding.failure.possibleCauses ?? []).find(({ hasEdit }) => hasEdit)?.place;
   if (cause)
-    return `${typed(['check', '--apply-suggestion', `${shown(cause.path)}:${cause.line}`], host.env)} edits the possible cause. ${verify}`;
+    return `${formatCommand(['check', '--apply-suggestion', `${shown(cause.path)}:${cause.line}`], host.env)} edits the possible cause. ${verify}`;
   if (findings.length > 0) return verify;
-  const stop = stopOf(drills);
+  const stop = firstStopReason(drills);
   if (stop) return stop.why === 'time-budget' ? 'Raise `--time-budget` to run the rest.' : 'Run it again for the rest.';
   if (results.some(({ status }) => status === 'inconclusive')) return `Remove what made it inconclusive. ${again}`;
   if (results.every(({ status }) => status === 'not-run'))
@@ -36,12 +36,12 @@ export function nextStep(report: Report, drills: readonly Judged[], ending: Endi
   }
   const unscripted = results.filter(({ drill }) => !drill.script);
   const tried = [...new Set(unscripted.flatMap(({ drill }) => drill.scenarios))];
-  const untried = Object.entries(faults).flatMap(([name, verb]) => (tried.some((each) => each === name) ? [] : verb));
+  const untried = Object.entries(scenarioVerbs).flatMap(([name, verb]) => (tried.some((each) => each === name) ? [] : verb));
   if (tried.length > 0 && untried.length > 0 && !tried.includes('deploy') && !parsed.has('shard')) {
     const files = parsed.has('scenario')
       ? []
       : [...new Set(unscripted.flatMap(({ drill }) => (drill.place ? shown(drill.place.path) : [])))];
-    return `Only ${enumerated(tried)} ran: remove ${files.length > 0 ? `\`scenarios\` from ${firstOf(files, 2)}` : '`--scenario`'} to ${enumerated(untried)} too.`;
+    return `Only ${joinWithAnd(tried)} ran: remove ${files.length > 0 ? `\`scenarios\` from ${abbreviateList(files, 2)}` : '`--scenario`'} to ${joinWithAnd(untried)} too.`;
   }
   if (results.every(({ drill }) => !drill.expressions.observe && !drill.calls && !drill.script))
     return 'No state was compared: add `--explore`, or `--write` and `--observe`.';

@@ -11,7 +11,15 @@ import type { FileArgument } from '../../../lab/written';
 import { Failure } from '../failure';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles } from '../lab/flags';
-import { asChoice, duration, type Flags, type Parsed, refuseTogether, requireWith, wholeNumber } from '../options/arguments';
+import {
+  asChoice,
+  type Flags,
+  type ParsedArguments,
+  readDurationFlag,
+  readIntegerFlag,
+  rejectConflictingFlags,
+  requireCompanionFlag,
+} from '../options/arguments';
 
 const testFlags: Flags = {
   'from-tests': {
@@ -76,18 +84,18 @@ export const ownFlags: Flags = {
   render: { value: 'HISTORY', help: 'report a saved history; runs nothing and needs no Elixir' },
 };
 
-export function checkRenderFlags(parsed: Parsed): void {
+export function checkRenderFlags(parsed: ParsedArguments): void {
   const flag = Object.keys(runFlags).find((name) => parsed.has(name));
   const stray = flag === undefined ? parsed.positionals[0] : `--${flag}`;
   if (stray !== undefined) throw new Failure(`\`--render\` runs nothing, so it cannot be combined with \`${stray}\`.`);
 }
 
-export function checkTestFlags(parsed: Parsed): void {
-  for (const flag of Object.keys(testFlags)) requireWith(parsed, flag, ['from-tests']);
+export function checkTestFlags(parsed: ParsedArguments): void {
+  for (const flag of Object.keys(testFlags)) requireCompanionFlag(parsed, flag, ['from-tests']);
 }
 
-export function readFromTests(parsed: Parsed): { readonly rolling: boolean } {
-  refuseTogether(
+export function readFromTests(parsed: ParsedArguments): { readonly rolling: boolean } {
+  rejectConflictingFlags(
     parsed,
     'from-tests',
     Object.keys(ownFlags).filter((flag) => !(flag in testFlags || flag in limitFlags || flag === 'scenario' || flag === 'verbose')),
@@ -99,16 +107,16 @@ export function readFromTests(parsed: Parsed): { readonly rolling: boolean } {
   return { rolling: parsed.has('scenario') };
 }
 
-const mostNodes = limits.drillNodes.most;
+const maxNodes = limits.drillNodes.most;
 
 /** Reads the flags that override the settings of every drill file. */
-export function readOverrides(parsed: Parsed): DrillSpec {
-  const given = wholeNumber(parsed, 'nodes', limits.drillNodes);
+export function readOverrides(parsed: ParsedArguments): DrillSpec {
+  const given = readIntegerFlag(parsed, 'nodes', limits.drillNodes);
   const split = splitOf(parsed.value('split'), given);
   const nodes = split?.reduce((sum, size) => sum + size) ?? given;
   const scenarios = scenariosOf(parsed.values('scenario'));
-  const repeat = wholeNumber(parsed, 'repeat', limits.repeat);
-  const settleMs = duration(parsed, 'settle');
+  const repeat = readIntegerFlag(parsed, 'repeat', limits.repeat);
+  const settleMs = readDurationFlag(parsed, 'settle');
   const consoleName = parsed.value('console-name');
   if (consoleName !== undefined && !/^\w[\w-]{0,99}(?:@[\w.-]{1,100})?$/.test(consoleName))
     throw new Failure(`\`--console-name\` must be NAME or NAME@HOST, such as debug; got \`${consoleName}\`.`);
@@ -132,7 +140,7 @@ function splitOf(value: string | undefined, nodes: number | undefined): readonly
     throw new Failure(`\`--split\` must be the sizes of two or more sides, such as 3,2; got \`${value}\`.`);
   const sum = sizes.reduce((total, size) => total + size);
   if (nodes !== undefined && sum !== nodes) throw new Failure(`\`--split ${value}\` has ${sum} nodes, but \`--nodes\` is ${nodes}.`);
-  if (sum > mostNodes) throw new Failure(`\`--split ${value}\` has ${sum} nodes, but a drill has at most ${mostNodes}.`);
+  if (sum > maxNodes) throw new Failure(`\`--split ${value}\` has ${sum} nodes, but a drill has at most ${maxNodes}.`);
   return sizes;
 }
 
@@ -145,7 +153,7 @@ function scenariosOf(values: readonly string[]): readonly ScenarioName[] {
   return names;
 }
 
-export function readExplore(parsed: Parsed): Omit<ExploreOptions, 'confirm'> | undefined {
+export function readExplore(parsed: ParsedArguments): Omit<ExploreOptions, 'confirm'> | undefined {
   const stray = ['explore-with', 'explore-without', 'seed'].find((flag) => parsed.has(flag));
   if (!parsed.has('explore') && !parsed.has('explore-list')) {
     if (stray) throw new Failure(`\`--${stray}\` requires \`--explore\`.`);
@@ -161,7 +169,7 @@ export function readExplore(parsed: Parsed): Omit<ExploreOptions, 'confirm'> | u
         throw new Failure(`\`--${flag}\` takes a function or a module, such as Shop.add/2, Shop.add or Shop; got \`${value}\`.`);
       });
   return {
-    seed: wholeNumber(parsed, 'seed', limits.seed) ?? 1,
+    seed: readIntegerFlag(parsed, 'seed', limits.seed) ?? 1,
     added: functionsOf('explore-with'),
     removed: functionsOf('explore-without'),
   };
@@ -169,7 +177,7 @@ export function readExplore(parsed: Parsed): Omit<ExploreOptions, 'confirm'> | u
 
 const expressionFlags = ['setup', 'observe', 'write', 'at-most-one', 'always', 'eventually'];
 
-export function readExpressions(parsed: Parsed): DrillSpec {
+export function readExpressions(parsed: ParsedArguments): DrillSpec {
   const blank = expressionFlags.find((flag) => parsed.values(flag).some((text) => text.trim() === ''));
   if (blank) throw new Failure(`\`--${blank}\` needs a value: \`--${blank} EXPR\`.`);
   if (parsed.has('write') && !parsed.has('observe'))
@@ -195,7 +203,7 @@ export function readExpressions(parsed: Parsed): DrillSpec {
 }
 
 /** Returns the drill files to run. An empty list means running the single drill that the flags describe. */
-export function drillFilesOf(parsed: Parsed, { lab, project, noteMisnamed }: LabRun, cwd: string): readonly FileArgument[] {
+export function drillFilesOf(parsed: ParsedArguments, { lab, project, noteMisnamed }: LabRun, cwd: string): readonly FileArgument[] {
   const { positionals } = parsed;
   const [first] = positionals;
   const own = [...expressionFlags, 'save', 'no-files', 'explore-list'].find((flag) => parsed.has(flag));

@@ -14,14 +14,14 @@ import { oneLine } from '../terminal/text';
 import { possibleCauseRules } from './explaining-rules';
 
 /** A finding, with the first and last line of its module, or of its file if it is in none. */
-export interface Candidate extends PossibleCause {
+export interface CauseCandidate extends PossibleCause {
   readonly module: { readonly from: number; readonly to: number };
 }
 
-const mostCauses = 2;
+const maxCauses = 2;
 
 /** Lints the project for findings that could explain a drill failure. Never throws: a drill's result is valid without possible causes. */
-export async function findCandidates(root: string, configuration: string | undefined, host: Host): Promise<readonly Candidate[]> {
+export async function findCauseCandidates(root: string, configuration: string | undefined, host: Host): Promise<readonly CauseCandidate[]> {
   if (!existsSync(path.join(root, 'mix.exs'))) return [];
   try {
     return await lint(root, configuration, host.cwd);
@@ -31,7 +31,7 @@ export async function findCandidates(root: string, configuration: string | undef
   }
 }
 
-async function lint(root: string, configuration: string | undefined, cwd: string): Promise<readonly Candidate[]> {
+async function lint(root: string, configuration: string | undefined, cwd: string): Promise<readonly CauseCandidate[]> {
   const wanted = new Set(Object.values(possibleCauseRules).flat());
   const run = await openWorkspace(cwd, [root], { configuration });
   const { targets } = await findTargets([root], run.workspace, { levels: new Map() }, cwd);
@@ -42,13 +42,13 @@ async function lint(root: string, configuration: string | undefined, cwd: string
     if (!target || !document) return [];
     const { modules } = run.workspace.projects.sourceOf(target.settings.root, target.settings.path, document.text).facts();
     const lineOf = (offset: number) => positionAt(document.starts, offset).line;
-    return findings.map(({ rule, message, range: { start }, fix, offers }: ReportedFinding) => {
+    return findings.map(({ rule, message, range: { start }, fix, preparedSuggestions }: ReportedFinding) => {
       const around = modules.filter(({ range }) => range.start <= start && start < range.end).at(-1)?.range;
       return {
         rule: rule.id,
         message,
         place: { path: relativePath(root, target.file), line: lineOf(start) },
-        ...((fix || offers?.[0]) && { hasEdit: true }),
+        ...((fix || preparedSuggestions?.[0]) && { hasEdit: true }),
         module: { from: lineOf(around?.start ?? 0), to: lineOf(around?.end ?? document.text.length) },
       };
     });
@@ -56,9 +56,9 @@ async function lint(root: string, configuration: string | undefined, cwd: string
 }
 
 /** Returns the findings in the failure's module whose rule can explain it, or the project's only such finding wherever it is. */
-export function possibleCausesOf(failure: Pick<DrillFailure, 'rule' | 'place'>, all: readonly Candidate[]): readonly PossibleCause[] {
+export function possibleCausesOf(failure: Pick<DrillFailure, 'rule' | 'place'>, all: readonly CauseCandidate[]): readonly PossibleCause[] {
   const { path: file, line } = failure.place;
   const fitting = (possibleCauseRules[failure.rule] ?? []).flatMap((id) => all.filter(({ rule }) => rule === id));
   const near = fitting.filter(({ place, module }) => place.path === file && module.from <= line && line <= module.to);
-  return (fitting.length === 1 ? fitting : near).slice(0, mostCauses).map(({ module: _, ...cause }) => cause);
+  return (fitting.length === 1 ? fitting : near).slice(0, maxCauses).map(({ module: _, ...cause }) => cause);
 }

@@ -2,11 +2,11 @@
 
 import type { DrillProgress } from '../../../lab/drill/result';
 import type { DrillHistory } from '../../../lab/history/drill';
-import type { Narration } from '../lab/progress';
-import type { Judged } from './findings';
+import type { ProgressFormatter } from '../lab/progress';
+import type { JudgedDrill } from './findings';
 import { jsonDrill, jsonOutline } from './json';
 
-export function drillNarration(judge: (history: DrillHistory) => Judged): Narration<DrillProgress> {
+export function drillProgressFormatter(judge: (history: DrillHistory) => JudgedDrill): ProgressFormatter<DrillProgress> {
   return {
     isFrequent: false,
     json(event, shown) {

@@ -1,45 +1,51 @@
 /** The short summary of `netsplit drill`. The long one is in `text.ts`. */
-import { capital, counted, shortened } from '../../../core/text/words';
+import { capitalize, countWithNoun, truncateLine } from '../../../core/text/words';
 import type { DrillResult, ScenarioOutcome } from '../../../lab/drill/result';
 import type { DrillHistory, ScenarioName } from '../../../lab/history/drill';
-import type { Shown } from '../files/shown-paths';
-import { firstOf, hiddenIn, paragraphs, type Row, rowLines } from '../lab/summary';
-import { amountsOf, describeAmounts } from '../lab/text';
+import type { PathFormatter } from '../files/shown-paths';
+import { abbreviateList, describeHiddenFindings, joinParagraphs, type Row, rowLines } from '../lab/summary';
+import { countByStatus, describeStatusCounts } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
-import { drillFindingsOf, type Judged } from './findings';
+import { drillFindingsOf, type JudgedDrill } from './findings';
 import { describeRuns, findingBlocks } from './text';
 
 /** `timeline` is the HTML file that was written. */
-export function formatSummary(report: Report, drills: readonly Judged[], shown: Shown, colours: Colours, timeline?: string): string {
+export function formatSummary(
+  report: Report,
+  drills: readonly JudgedDrill[],
+  shown: PathFormatter,
+  colours: Colours,
+  timeline?: string,
+): string {
   const results = drills.map(({ result }) => result);
-  return paragraphs([
+  return joinParagraphs([
     ...findingBlocks(report, results, shown, colours),
-    ...drills.map((drill) => linesOf(drill, report, drills.length > 1, colours)),
+    ...drills.map((drill) => drillSummaryLines(drill, report, drills.length > 1, colours)),
     [`${colours.bold(oneLine(report.conclusion ?? ''))}${timeline ? ` Timeline: ${oneLine(timeline)}` : ''}`],
   ]);
 }
 
 /** The failures of a drill that no baseline, comment or configuration hides. */
-const reportedIn = (report: Report, result: DrillResult) =>
+const reportedFailures = (report: Report, result: DrillResult) =>
   drillFindingsOf(report).flatMap(({ finding }) =>
     finding.occurrences.flatMap(({ failure, source }) => (source === result ? failure : [])),
   );
 
-function linesOf({ history, result }: Judged, report: Report, hasOthers: boolean, colours: Colours): readonly string[] {
+function drillSummaryLines({ history, result }: JudgedDrill, report: Report, hasOthers: boolean, colours: Colours): readonly string[] {
   const { drill, scenarios, gaps = [] } = result;
-  const checked = result.status === 'passed' ? checkedIn(result) : '';
+  const checked = result.status === 'passed' ? describeChecks(result) : '';
   const timeOf = ({ status, durationMs }: ScenarioOutcome) =>
     status === 'not-run' ? '' : `${Math.max(1, Math.round(durationMs / 1000))} s`;
   const timeWidth = Math.max(...scenarios.map((outcome) => timeOf(outcome).length));
   const rows = scenarios.map((outcome): Row => {
     const { scenario, status, reason, runs, notes } = outcome;
-    const failures = reportedIn(report, result).filter((failure) => failure.scenario === scenario);
+    const failures = reportedFailures(report, result).filter((failure) => failure.scenario === scenario);
     const worst = failures.find(({ severity }) => severity === 'error') ?? failures[0];
     const what = worst?.headline ?? worst?.message ?? reason?.split('\n')[0] ?? (scenarios.length === 1 ? checked : '');
     return {
       status: status === 'failed' && !worst ? 'known' : status,
-      name: scenario + sidesIn(history, scenario),
+      name: scenario + formatCutSides(history, scenario),
       remark: `${timeOf(outcome).padStart(timeWidth)}  ${what}${worst && runs.of > 1 ? ` (${describeRuns(worst.runs)})` : ''}`,
       notes: status === 'failed' ? [] : notes,
     };
@@ -47,12 +53,12 @@ function linesOf({ history, result }: Judged, report: Report, hasOthers: boolean
   return [
     ...(drill.place || hasOthers ? [colours.bold(oneLine(drill.name))] : []),
     ...rowLines(rows, colours),
-    ...[...(checked && scenarios.length > 1 ? [`${capital(checked)}.`] : []), ...gaps].map(oneLine),
+    ...[...(checked && scenarios.length > 1 ? [`${capitalize(checked)}.`] : []), ...gaps].map(oneLine),
   ];
 }
 
 /** Formats the sides of the partition as ` (a | b c)`. Returns '' for scenarios other than `cut` and `kill-in-cut`. */
-function sidesIn({ clusters }: DrillHistory, scenario: ScenarioName): string {
+function formatCutSides({ clusters }: DrillHistory, scenario: ScenarioName): string {
   if (scenario !== 'cut' && scenario !== 'kill-in-cut') return '';
   let current: ScenarioName | undefined;
   for (const event of clusters.flatMap(({ events }) => events)) {
@@ -67,17 +73,17 @@ function sidesIn({ clusters }: DrillHistory, scenario: ScenarioName): string {
 }
 
 /** Describes what a passing drill checked. Writes are counted over all its scenarios. */
-function checkedIn({ drill: { expressions, invariants }, watched: { own, writes } }: DrillResult): string {
+function describeChecks({ drill: { expressions, invariants }, watched: { own, writes } }: DrillResult): string {
   const read = writes ? writes.acknowledged - writes.unchecked : 0;
   const data = read > 0 ? [expressions.write?.text, expressions.observe?.text] : [];
   const written = (own?.expressions ?? [])
     .filter((text) => !data.includes(text))
     .map((text) => (invariants.some(({ name }) => name === text) ? `"${text}"` : text));
-  const names = [...new Set([...written, ...(own?.names ?? []), ...(own?.views ?? [])])].map((name) => shortened(name, 60));
+  const names = [...new Set([...written, ...(own?.names ?? []), ...(own?.views ?? [])])].map((name) => truncateLine(name, 60));
   return [
     read > 0 &&
-      `${read === 1 ? 'the one checked write is' : `all ${read} checked writes are`} in ${shortened(expressions.observe?.text ?? '', 60)} on every node`,
-    names.length > 0 && `${read > 0 ? 'also ' : ''}checked ${firstOf(names, 4)}`,
+      `${read === 1 ? 'the one checked write is' : `all ${read} checked writes are`} in ${truncateLine(expressions.observe?.text ?? '', 60)} on every node`,
+    names.length > 0 && `${read > 0 ? 'also ' : ''}checked ${abbreviateList(names, 4)}`,
   ]
     .filter(Boolean)
     .join('; ');
@@ -88,18 +94,18 @@ export const gapsOf = (results: readonly DrillResult[]): readonly string[] => [
 ];
 
 export function verdictOf(report: Report, results: readonly DrillResult[]): string {
-  const failed = results.filter((result) => reportedIn(report, result).length > 0).length;
-  const { failed: known = 0, passed = 0, ...open } = amountsOf(['failed', 'passed', 'survived', 'inconclusive', 'not-run'], results);
+  const failed = results.filter((result) => reportedFailures(report, result).length > 0).length;
+  const { failed: known = 0, passed = 0, ...open } = countByStatus(['failed', 'passed', 'survived', 'inconclusive', 'not-run'], results);
   const share = (amount: number) =>
     results.length === 1 ? 'The drill' : `${amount === results.length ? 'All' : `${amount} of`} ${results.length} drills`;
-  const rest = `${hiddenIn(report)}${describeAmounts(open) && `; ${describeAmounts(open)}`}.`;
+  const rest = `${describeHiddenFindings(report)}${describeStatusCounts(open) && `; ${describeStatusCounts(open)}`}.`;
   if (failed > 0) return `${share(failed)} failed${rest}`;
   if (known > 0) return `No new failure${rest}`;
   if (passed > 0) {
     const runs = Math.min(
       ...results.flatMap(({ scenarios }) => scenarios.flatMap((each) => (each.status === 'passed' ? each.runs.of : []))),
     );
-    return `${share(passed)} passed, in ${runs === 1 ? 'one run' : counted(runs, 'run')}${rest}`;
+    return `${share(passed)} passed, in ${runs === 1 ? 'one run' : countWithNoun(runs, 'run')}${rest}`;
   }
   if (open.inconclusive) return `${share(open.inconclusive)} ${open.inconclusive === 1 ? 'is' : 'are'} inconclusive.`;
   return open.survived ? 'Not a pass: the nodes survived, but the drill gave your code nothing to lose.' : 'No scenario ran.';

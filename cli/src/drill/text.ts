@@ -1,23 +1,23 @@
 /** The text report of `netsplit drill --verbose`: each failure with its timeline, then each drill's scenarios and coverage. */
 
-import { counted, seconds } from '../../../core/text/words';
+import { countWithNoun, seconds } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
-import type { Shown } from '../files/shown-paths';
-import { paragraphs } from '../lab/summary';
-import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
+import type { PathFormatter } from '../files/shown-paths';
+import { joinParagraphs } from '../lab/summary';
+import { countByStatus, describeStatusCounts, findingHead, withoutMiddle } from '../lab/text';
 import { type Report, severities } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { type DrillFinding, drillFindingsOf } from './findings';
 
-export const statuses: readonly DrillStatus[] = ['failed', 'passed', 'survived', 'inconclusive', 'not-run'];
+export const drillStatuses: readonly DrillStatus[] = ['failed', 'passed', 'survived', 'inconclusive', 'not-run'];
 
-const mostSteps = 30;
+const maxStepsShown = 30;
 
 /** Returns a block of lines per finding, preceded by any caveats that make a pass meaningless. */
 export function findingBlocks(
   report: Report,
   results: readonly DrillResult[],
-  shown: Shown,
+  shown: PathFormatter,
   colours: Colours,
 ): readonly (readonly string[])[] {
   const findings = [...drillFindingsOf(report)]
@@ -25,30 +25,30 @@ export function findingBlocks(
     .map(({ path, finding }) => [
       ...findingHead(report, path, finding, colours),
       '',
-      ...story(finding, results.length > 1, shown, colours),
+      ...failureDetailLines(finding, results.length > 1, shown, colours),
     ]);
   const caveats = [...new Set(results.flatMap(({ caveat }) => caveat ?? []))].map((text) => [colours.yellow(oneLine(text))]);
   return [...caveats, ...findings];
 }
 
-export function formatDrill(report: Report, results: readonly DrillResult[], shown: Shown, colours: Colours): string {
-  return paragraphs([
+export function formatDrill(report: Report, results: readonly DrillResult[], shown: PathFormatter, colours: Colours): string {
+  return joinParagraphs([
     ...findingBlocks(report, results, shown, colours),
     ...results.map((result) => summaryOf(result, shown, colours)),
     [colours.bold(report.conclusion ?? '')],
   ]);
 }
 
-export const describeRuns = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${counted(of, 'run')}`;
+export const describeRuns = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${countWithNoun(of, 'run')}`;
 
-export function timelineLines(failure: DrillFailure, shown: Shown, colours: Colours): readonly string[] {
+export function timelineLines(failure: DrillFailure, shown: PathFormatter, colours: Colours): readonly string[] {
   const rows = failure.steps.map(({ at, node = '', text, place }) => ({
     time: seconds(at),
     node: oneLine(node),
     text: oneLine(text),
     where: place ? `  ${colours.dim(oneLine(`${shown(place.path)}:${place.line}`))}` : '',
   }));
-  const kept = withoutMiddle(rows, mostSteps, (text) => ({ time: '', node: '', text, where: '' }));
+  const kept = withoutMiddle(rows, maxStepsShown, (text) => ({ time: '', node: '', text, where: '' }));
   const widest = (part: 'time' | 'node') => Math.max(0, ...kept.map((row) => row[part].length));
   return kept.map(
     ({ time, node, text, where }) =>
@@ -56,7 +56,12 @@ export function timelineLines(failure: DrillFailure, shown: Shown, colours: Colo
   );
 }
 
-function story({ failure, occurrences }: DrillFinding, hasSeveral: boolean, shown: Shown, colours: Colours): readonly string[] {
+function failureDetailLines(
+  { failure, occurrences }: DrillFinding,
+  hasSeveral: boolean,
+  shown: PathFormatter,
+  colours: Colours,
+): readonly string[] {
   const steps = timelineLines(failure, shown, colours);
   const seen = occurrences.map(
     ({ failure: { scenario, runs }, source }) => `${scenario}${hasSeveral ? ` of "${source.drill.name}"` : ''} (${describeRuns(runs)})`,
@@ -71,7 +76,7 @@ function story({ failure, occurrences }: DrillFinding, hasSeveral: boolean, show
 }
 
 /** Returns a heading, a line for each scenario, and the drill's coverage notes. */
-function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: Shown, colours: Colours): readonly string[] {
+function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: PathFormatter, colours: Colours): readonly string[] {
   const paints: Partial<Record<DrillStatus, Colours['dim']>> = { failed: colours.red, passed: colours.green, inconclusive: colours.yellow };
   const width = (texts: readonly string[]) => Math.max(0, ...texts.map(({ length }) => length));
   const nameWidth = width(scenarios.map(({ scenario }) => scenario));
@@ -79,7 +84,7 @@ function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: S
   const timeWidth = width(scenarios.map(({ durationMs }) => seconds(durationMs)));
   const lines = scenarios.flatMap(({ scenario, status, reason, runs, notes, durationMs }) => {
     const time = status === 'not-run' ? '' : seconds(durationMs);
-    const times = status === 'failed' ? describeRuns(runs) : runs.of > 1 ? counted(runs.of, 'run') : undefined;
+    const times = status === 'failed' ? describeRuns(runs) : runs.of > 1 ? countWithNoun(runs.of, 'run') : undefined;
     const [remark = '', ...more] = [times, reason?.split('\n')[0], ...notes].flatMap((text) => (text ? [oneLine(text)] : []));
     const word = (paints[status] ?? String)(status.replace('-', ' ').padEnd(statusWidth));
     return [
@@ -88,7 +93,7 @@ function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: S
     ];
   });
   const where = drill.place ? ` (${shown(drill.place.path)}:${drill.place.line})` : '';
-  const shape = counted(drill.nodes, 'node') + (drill.script ? '' : `, split ${drill.split.join(' | ')}`);
+  const shape = countWithNoun(drill.nodes, 'node') + (drill.script ? '' : `, split ${drill.split.join(' | ')}`);
   return [
     `${colours.bold(oneLine(drill.name))}${oneLine(where)}: ${shape}`,
     ...lines,
@@ -100,8 +105,8 @@ function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: S
 export function describeRun(results: readonly DrillResult[]): string {
   const scenarios = results.flatMap((result) => result.scenarios);
   if (scenarios.length === 0) return 'No scenario ran.';
-  const drills = results.length > 1 ? `${counted(results.length, 'drill')}, ` : '';
-  return `${drills}${counted(scenarios.length, 'scenario')}: ${describeAmounts(amountsOf(statuses, scenarios))}.`;
+  const drills = results.length > 1 ? `${countWithNoun(results.length, 'drill')}, ` : '';
+  return `${drills}${countWithNoun(scenarios.length, 'scenario')}: ${describeStatusCounts(countByStatus(drillStatuses, scenarios))}.`;
 }
 
 /** Returns the coverage notes, which state what each drill did and did not monitor. */

@@ -19,27 +19,27 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { readRegularFile } from '../../../host/disk';
-import { isWithin, upwards } from '../../../host/paths';
+import { isWithin, selfAndAncestors } from '../../../host/paths';
 
 /** The precondition of a write: the file has exactly these bytes, does not exist (`'nothing'`), or is not checked (`'anything'`). */
-export type Expected = Buffer | 'nothing' | 'anything';
+export type ExpectedContent = Buffer | 'nothing' | 'anything';
 
 /**
  * Writes a file atomically. An existing file keeps its mode and owner; a new one gets `mode` minus the umask. Returns false without writing
  * if the file does not match `expected`. Throws on a system error or a symbolic link out of the project, leaving the file unchanged.
  */
-export function writeFile(file: string, content: Buffer | string, expected: Expected, cwd: string, mode = 0o666): boolean {
+export function writeFile(file: string, content: Buffer | string, expected: ExpectedContent, cwd: string, mode = 0o666): boolean {
   if (expected === 'nothing' && lstatSync(file, { throwIfNoEntry: false })) return false;
-  const place = placeOf(file, cwd);
-  const before = replaceableAt(place);
-  removeLeftovers(path.dirname(place));
+  const place = resolveWriteTarget(file, cwd);
+  const before = statReplaceableFile(place);
+  removeStaleTempFiles(path.dirname(place));
   const temporary = path.join(path.dirname(place), `.netsplit-${process.pid}.tmp`);
   try {
     writeNew(temporary, typeof content === 'string' ? Buffer.from(content) : content);
     if (before) keepOwner(temporary, before);
     chmodSync(temporary, before ? before.mode & 0o7777 : mode & ~process.umask());
-    if (expected === 'nothing') return giveName(temporary, place);
-    if (expected !== 'anything' && !holds(place, expected)) return false;
+    if (expected === 'nothing') return linkIfAbsent(temporary, place);
+    if (expected !== 'anything' && !hasContent(place, expected)) return false;
     renameSync(temporary, place);
     return true;
   } finally {
@@ -49,13 +49,13 @@ export function writeFile(file: string, content: Buffer | string, expected: Expe
 
 /** Throws the error that `writeFile` would, and changes nothing. */
 export function checkWritable(file: string, cwd: string): void {
-  const place = placeOf(file, cwd);
-  replaceableAt(place);
+  const place = resolveWriteTarget(file, cwd);
+  statReplaceableFile(place);
   accessSync(path.dirname(place), constants.W_OK);
 }
 
 /** Returns the stats of the existing file, if any. Throws unless it is a writable regular file. */
-function replaceableAt(place: string): Stats | undefined {
+function statReplaceableFile(place: string): Stats | undefined {
   const before = statSync(place, { throwIfNoEntry: false });
   if (before && !before.isFile()) throw new Error(before.isDirectory() ? 'is a directory' : 'not a regular file');
   if (before) accessSync(place, constants.W_OK);
@@ -66,25 +66,27 @@ function replaceableAt(place: string): Stats | undefined {
  * Resolves the symbolic links in a path, which need not exist. Throws if they lead out of the project that contains `cwd`, or, for a file
  * outside that project, out of the file's own folder.
  */
-export function placeOf(file: string, cwd: string): string {
-  const project = upwards(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd;
-  const place = resolved(file);
-  if (!isWithin(resolved(isWithin(project, file) ? project : path.dirname(file)), place))
+export function resolveWriteTarget(file: string, cwd: string): string {
+  const project = selfAndAncestors(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd;
+  const place = resolveSymlinks(file);
+  if (!isWithin(resolveSymlinks(isWithin(project, file) ? project : path.dirname(file)), place))
     throw new Error('a symbolic link points outside the project');
   return place;
 }
 
 /** Resolves symbolic links in the part of the path that exists. */
-function resolved(file: string): string {
-  return lstatSync(file, { throwIfNoEntry: false }) ? realpathSync(file) : path.join(resolved(path.dirname(file)), path.basename(file));
+function resolveSymlinks(file: string): string {
+  return lstatSync(file, { throwIfNoEntry: false })
+    ? realpathSync(file)
+    : path.join(resolveSymlinks(path.dirname(file)), path.basename(file));
 }
 
 /** Deletes the temporary files that killed runs have left in a directory. */
-export function removeLeftovers(directory: string): void {
+export function removeStaleTempFiles(directory: string): void {
   try {
     for (const name of readdirSync(directory)) {
       const owner = Number(/^\.netsplit-(\d{1,10})\.tmp$/.exec(name)?.[1]);
-      if (owner > 0 && !isOther(owner)) rmSync(path.join(directory, name), { force: true });
+      if (owner > 0 && !isOtherLiveProcess(owner)) rmSync(path.join(directory, name), { force: true });
     }
   } catch {
     // Leftovers are harmless, and a user who cannot delete them cannot write there anyway.
@@ -92,7 +94,7 @@ export function removeLeftovers(directory: string): void {
 }
 
 /** Whether a process other than this one is running with the given pid. */
-function isOther(id: number): boolean {
+function isOtherLiveProcess(id: number): boolean {
   if (id === process.pid) return false;
   try {
     return process.kill(id, 0);
@@ -111,7 +113,7 @@ function writeNew(file: string, bytes: Buffer): void {
 }
 
 /** Makes the temporary file available as `file`, without overwriting. Returns false if `file` already exists. */
-function giveName(temporary: string, file: string): boolean {
+function linkIfAbsent(temporary: string, file: string): boolean {
   try {
     linkSync(temporary, file);
     return true;
@@ -123,7 +125,7 @@ function giveName(temporary: string, file: string): boolean {
   }
 }
 
-function holds(file: string, content: Buffer): boolean {
+function hasContent(file: string, content: Buffer): boolean {
   const bytes = readRegularFile(file, content.length);
   return !('kind' in bytes) && bytes.equals(content);
 }

@@ -9,7 +9,7 @@ import { printable } from '../terminal/text';
 import { relativePath } from './shown-paths';
 
 /** A parsed file that can map a key path back to its position in the source. */
-export interface Data {
+export interface DataFile {
   readonly value: unknown;
   /** The text of an unquoted decimal number in YAML, by the path of its key. */
   numberSource(path: string): string | undefined;
@@ -26,7 +26,7 @@ export function errorLines<Item>(errors: readonly Item[], lineOf: (error: Item) 
 }
 
 /** Reads and parses a file, or throws a `Failure`. `what` names the expected content in messages, such as `answers` or `a scenario`. */
-export function readData(given: string, what: string, cwd: string): Data {
+export function readDataFile(given: string, what: string, cwd: string): DataFile {
   const file = path.resolve(cwd, given);
   const shown = relativePath(cwd, file);
   const source = disk.read(file);

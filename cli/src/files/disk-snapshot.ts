@@ -1,18 +1,18 @@
 /** A consistent view of the disk for one run: caches each directory and file on first read, and allows in-memory overrides. */
 
-import type { Source } from '../../../core/workspace/files';
+import type { ReadResult } from '../../../core/workspace/files';
 import { type Disk, disk } from '../../../host/disk';
 
 export interface RunDisk extends Disk {
   /** Overrides a file's content in memory, for standard input or a fixed file. */
-  put(file: string, source: Source): void;
+  put(file: string, source: ReadResult): void;
   /** Frees the text of a file that the run is done with. */
   release?(file: string): void;
 }
 
 export function createDisk(): RunDisk {
   const listings = new Map<string, ReturnType<Disk['list']>>();
-  const sources = new Map<string, Source>();
+  const sources = new Map<string, ReadResult>();
   return {
     ...disk,
     list(directory) {

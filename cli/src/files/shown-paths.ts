@@ -8,10 +8,10 @@ export function relativePath(from: string, absolute: string): string {
 }
 
 /** Converts a project-relative path to the path that reports display. */
-export type Shown = (file: string) => string;
+export type PathFormatter = (file: string) => string;
 
-export const shownFrom =
-  (cwd: string, root: string): Shown =>
+export const createPathFormatter =
+  (cwd: string, root: string): PathFormatter =>
   (file) =>
     relativePath(cwd, path.resolve(root, file));
 

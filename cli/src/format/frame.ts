@@ -21,7 +21,7 @@ const maxWidth = 140;
 const tab = '    ';
 
 /** Renders the source lines of `range`, with carets under the range. */
-export function frame({ text, starts }: Document, range: Range, { gutter, context, colours, mark }: FrameOptions): readonly string[] {
+export function codeFrame({ text, starts }: Document, range: Range, { gutter, context, colours, mark }: FrameOptions): readonly string[] {
   const first = lineAt(starts, range.start);
   const last = Math.max(first, lineAt(starts, Math.max(range.start, range.end - 1)));
   const lastShown = Math.min(last, first + maxLines - 1);

@@ -3,7 +3,7 @@ import type { LintFinding } from '../../../core/lint/linter';
 import { findingsOf, type Report, regionOf, repositoryPath } from '../output/report';
 import { printable } from '../terminal/text';
 
-const commands = { error: 'error', warning: 'warning', info: 'notice', hint: 'notice' } as const;
+const commandBySeverity = { error: 'error', warning: 'warning', info: 'notice', hint: 'notice' } as const;
 
 export function formatGithub(report: Report): string {
   const unchecked = report.notes.flatMap(({ path, position, message }) =>
@@ -12,12 +12,15 @@ export function formatGithub(report: Report): string {
       : [],
   );
   return findingsOf(report)
-    .map(({ path, finding }) => `::${commands[finding.severity]} ${properties(report, path, finding)}::${escapeData(finding.message)}\n`)
+    .map(
+      ({ path, finding }) =>
+        `::${commandBySeverity[finding.severity]} ${annotationProperties(report, path, finding)}::${escapeData(finding.message)}\n`,
+    )
     .concat(unchecked)
     .join('');
 }
 
-function properties(report: Report, path: string, { rule, range }: LintFinding): string {
+function annotationProperties(report: Report, path: string, { rule, range }: LintFinding): string {
   const { start, end } = regionOf(report, path, range);
   // GitHub allows columns only for a single-line range, and `endColumn` is inclusive.
   const columns = start.line === end.line ? { col: start.column, endColumn: Math.max(start.column, end.column - 1) } : {};

@@ -56,9 +56,9 @@ function caseOf(report: Report, path: string, id: string, findings: readonly Lin
 
 function escapeXml(text: string): string {
   const known: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&apos;', '\n': '&#10;' };
-  return text.replace(notXml, '\uFFFD').replace(/[&<>"'\n]/g, (character) => known[character] ?? character);
+  return text.replace(invalidXmlCharacters, '\uFFFD').replace(/[&<>"'\n]/g, (character) => known[character] ?? character);
 }
 
 /** Matches the characters that XML 1.0 cannot represent, even escaped. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it looks for
-const notXml = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\uFFFE\uFFFF]/g;
+const invalidXmlCharacters = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\uFFFE\uFFFF]/g;

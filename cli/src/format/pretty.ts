@@ -2,14 +2,14 @@
 
 import { findingAt } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
-import type { Related } from '../../../core/lint/rule';
-import type { Offer } from '../../../core/lint/suggestion';
+import type { RelatedPlace } from '../../../core/lint/rule';
+import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { caveatsOf } from '../../../core/text/labels';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { designCommandOf } from '../output/design-command';
 import { describeFixes, describeSummary, findingsOf, type Report, regionOf, severities, suggestionsOf } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
-import { frame } from './frame';
+import { codeFrame } from './frame';
 import { severityColour } from './severity-colour';
 import { suggestionDiff } from './suggestion-diff';
 
@@ -54,20 +54,20 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
   const lines = [
     `${colour(colours.bold(`${severity}[${rule.id}]`))}${colours.bold(`: ${oneLine(message)}`)}`,
     arrow + place(path, range),
-    ...frame(document(path), range, { gutter, context: 1, colours, mark: colour }),
+    ...codeFrame(document(path), range, { gutter, context: 1, colours, mark: colour }),
   ];
   const labelled = (label: string, text: string): string => `${indent} ${colours.dim('=')} ${colours.bold(label)}: ${oneLine(text)}`;
-  const see = (at: Related): readonly string[] => [
+  const see = (at: RelatedPlace): readonly string[] => [
     labelled('see', at.message),
     arrow + place(at.path ?? path, at.range),
-    ...frame(document(at.path ?? path), at.range, { gutter, context: 0, colours, mark: colours.blue }),
+    ...codeFrame(document(at.path ?? path), at.range, { gutter, context: 0, colours, mark: colours.blue }),
   ];
   const fixOf = (one: LintFinding): readonly string[] => {
     if (!one.fix) return [];
     const how = safetyOf(one) === 'safe' ? '--fix' : '--fix --unsafe-fixes';
     return [`${labelled('fix', one.fix.title)} ${colours.dim(`(${how})`)}`];
   };
-  const suggested = ({ title }: Offer): string => labelled('suggestion', title);
+  const suggested = ({ title }: PreparedSuggestion): string => labelled('suggestion', title);
   lines.push(...related.filter((at) => !findingAt(at)).flatMap(see), ...fixOf(finding));
   const caveats = caveatsOf(suggestionsOf(finding));
   for (const [index, suggestion] of suggestionsOf(finding).entries()) {

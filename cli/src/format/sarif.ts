@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { placesOf } from '../../../core/lint/causes';
+import { mergedFindingsOf } from '../../../core/lint/causes';
 import { explain } from '../../../core/lint/explain';
 import type { LintFinding } from '../../../core/lint/linter';
 import { pageOf } from '../../../core/lint/pages/index';
@@ -18,8 +18,8 @@ import {
   type ReportedRule,
   regionOf,
   repositoryPath,
-  type Suppressed,
-  type Tool,
+  type SuppressedFinding,
+  type ToolInfo,
 } from '../output/report';
 import { createFingerprints } from './fingerprint';
 import { createLineHashes } from './line-hash';
@@ -27,12 +27,12 @@ import { createLineHashes } from './line-hash';
 const schema = 'https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-schema-2.1.0.json';
 
 /** The `uriBaseId` of every relative path, which refers to the repository root. */
-const base = 'SRCROOT';
+const sourceRootId = 'SRCROOT';
 
 const levels = { error: 'error', warning: 'warning', info: 'note', hint: 'note' } as const;
 
 /** Maps a severity to the `problem.severity` property of GitHub code scanning. */
-const weights = { error: 'error', warning: 'warning', info: 'recommendation', hint: 'recommendation' } as const;
+const problemSeverities = { error: 'error', warning: 'warning', info: 'recommendation', hint: 'recommendation' } as const;
 
 export function formatSarif(report: Report): string {
   const { tool, rules, cwd, root, notes } = report;
@@ -54,25 +54,25 @@ export function formatSarif(report: Report): string {
         toolExecutionNotifications: notes.map((note) => notificationOf(report, note)),
       },
     ],
-    originalUriBaseIds: { [base]: { uri: directoryUri(root) } },
+    originalUriBaseIds: { [sourceRootId]: { uri: directoryUri(root) } },
     columnKind: 'utf16CodeUnits',
     results: resultsOf(report),
   };
   return `${JSON.stringify({ $schema: schema, version: '2.1.0', runs: [run] }, null, 2)}\n`;
 }
 
-function descriptorOf(rule: ReportedRule, tool: Tool): object {
+function descriptorOf(rule: ReportedRule, tool: ToolInfo): object {
   const page = rule.page?.text ?? explain(rule);
   return {
     id: rule.id,
     shortDescription: { text: rule.summary },
-    fullDescription: { text: shortened((rule.page ?? pageOf(rule)).rationale) },
+    fullDescription: { text: truncateDescription((rule.page ?? pageOf(rule)).rationale) },
     help: { text: page, markdown: page },
     ...(tool.homepage !== undefined && {
       helpUri: new URL(pagePathOf(rule), `${tool.homepage.replace(/#.*/, '').replace(/\/$/, '')}/`).href,
     }),
     defaultConfiguration: { enabled: rule.strict !== true, level: levels[rule.severity] },
-    properties: { tags: [rule.category, 'elixir', 'distributed-systems'], 'problem.severity': weights[rule.severity] },
+    properties: { tags: [rule.category, 'elixir', 'distributed-systems'], 'problem.severity': problemSeverities[rule.severity] },
   };
 }
 
@@ -80,11 +80,11 @@ function resultsOf(report: Report): readonly object[] {
   const index = new Map(report.rules.map((rule, at) => [rule.id, at]));
   const fingerprintOf = createFingerprints(report);
   // SARIF requires `suppressions` on every result if any result has it.
-  const telling = report.listsSuppressed && report.results.some((result) => result.suppressed.length > 0);
+  const hasSuppressions = report.listsSuppressed && report.results.some((result) => result.suppressed.length > 0);
   const entries = report.results.flatMap((result) => {
     const lineHashOf = createLineHashes(report.documents.get(result.path)?.text ?? '');
     // Compute fingerprints before filtering: each depends on the number of identical findings before it, including omitted ones.
-    const all = inOrder(result).map((one) => ({ ...one, fingerprint: fingerprintOf(result.path, one.finding) }));
+    const all = entriesInSourceOrder(result).map((one) => ({ ...one, fingerprint: fingerprintOf(result.path, one.finding) }));
     return all
       .filter(({ suppressed, isFolded }) => !isFolded && (report.listsSuppressed || !suppressed))
       .map((one) => ({ ...one, result, lineHashOf }));
@@ -103,7 +103,7 @@ function resultsOf(report: Report): readonly object[] {
         'netsplit/v1': fingerprint,
         primaryLocationLineHash: lineHashOf(regionOf(report, result.path, finding.range).start.line),
       },
-      ...(telling && { suppressions: suppressed ? [suppressionOf(suppressed)] : [] }),
+      ...(hasSuppressions && { suppressions: suppressed ? [suppressionOf(suppressed)] : [] }),
       properties: { severity: finding.severity satisfies Severity },
     }));
 }
@@ -117,26 +117,26 @@ function messageOf(text: string): object {
 const longestDescription = 1024;
 
 /** Truncates to as many whole sentences as fit. The rule's `help` has the full text. */
-function shortened(text: string): string {
+function truncateDescription(text: string): string {
   if (text.length <= longestDescription) return text;
   return /^[\s\S]*\.(?=\s)/.exec(text.slice(0, longestDescription + 1))?.[0] ?? `${text.slice(0, longestDescription - 1)}…`;
 }
 
-interface Entry {
+interface ResultEntry {
   readonly finding: LintFinding;
-  readonly suppressed?: Suppressed;
+  readonly suppressed?: SuppressedFinding;
   /** Whether the finding was merged into another one as a related location. */
   readonly isFolded?: boolean;
 }
 
-function inOrder({ findings, suppressed }: FileResult): readonly Entry[] {
+function entriesInSourceOrder({ findings, suppressed }: FileResult): readonly ResultEntry[] {
   return [
-    ...findings.flatMap((first) => placesOf(first).map((finding) => ({ finding, isFolded: finding !== first }))),
+    ...findings.flatMap((first) => mergedFindingsOf(first).map((finding) => ({ finding, isFolded: finding !== first }))),
     ...suppressed.map((finding) => ({ finding, suppressed: finding })),
   ].sort((a, b) => a.finding.range.start - b.finding.range.start);
 }
 
-function suppressionOf({ reason }: Suppressed): object {
+function suppressionOf({ reason }: SuppressedFinding): object {
   return { kind: 'inSource', ...(reason !== undefined && { justification: reason }) };
 }
 
@@ -145,7 +145,7 @@ function relatedLocations(report: Report, file: string, { related = [] }: LintFi
 }
 
 function fixesOf(report: Report, file: string, finding: LintFinding): object {
-  const fixes = placesOf(finding).flatMap(({ fix }) => (fix ? [fixOf(report, file, fix)] : []));
+  const fixes = mergedFindingsOf(finding).flatMap(({ fix }) => (fix ? [fixOf(report, file, fix)] : []));
   return fixes.length > 0 ? { fixes } : {};
 }
 
@@ -169,7 +169,7 @@ function sarifRegion(report: Report, file: string, range: Range): object {
 function artifactOf(report: Report, shown: string): object {
   const file = repositoryPath(report, shown);
   if (path.isAbsolute(file)) return { uri: pathToFileURL(file).href };
-  return { uri: file.split('/').map(encodeURIComponent).join('/'), uriBaseId: base };
+  return { uri: file.split('/').map(encodeURIComponent).join('/'), uriBaseId: sourceRootId };
 }
 
 function notificationOf(report: Report, note: Note): object {

@@ -1,12 +1,12 @@
 /** A suggestion as the lines of a unified diff, for terminals and assistants. */
 import { structuredPatch } from 'diff';
-import type { Offer } from '../../../core/lint/suggestion';
+import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { applyEdits } from '../../../core/text/positions';
 import type { Document } from '../output/report';
 import { oneLine, printable } from '../terminal/text';
 
 /** Each hunk begins with `@@ path:line`. `path` is the file of the finding. */
-export function suggestionDiff({ edits }: Offer, path: string, documents: ReadonlyMap<string, Document>): readonly string[] {
+export function suggestionDiff({ edits }: PreparedSuggestion, path: string, documents: ReadonlyMap<string, Document>): readonly string[] {
   return [...new Set(edits.map((edit) => edit.path ?? path))].flatMap((file) => {
     const before = documents.get(file)?.text ?? '';
     const after = applyEdits(

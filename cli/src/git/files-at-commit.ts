@@ -2,23 +2,23 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
-import { isElixir, kindOf } from '../../../core/project/manifests';
+import { isElixir, manifestKindOf } from '../../../core/project/manifests';
 import { isNotebook } from '../../../core/text/livebook';
-import type { Entry, Missing, Source } from '../../../core/workspace/files';
+import type { Entry, MissingEntry, ReadResult } from '../../../core/workspace/files';
 import { folderOf, nameOf, pathWithin, placeIn } from '../../../core/workspace/places';
-import { decode, readRegularFile, slashed } from '../../../host/disk';
+import { decode, readRegularFile, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import type { RunDisk } from '../files/disk-snapshot';
-import type { PlainTarget } from '../lint/find-targets';
+import type { TargetWithoutSettings } from '../lint/find-targets';
 import { type GitOptions, git, gitRecords, runGit } from './run-git';
 import { readIndex, untrackedRepositories } from './work-tree';
 
 /** The repository's files at the base commit. Paths are relative to `root`. */
-export interface Past {
+export interface CommitSnapshot {
   readonly root: string;
   readonly files: ReadonlyMap<string, Entry['kind']>;
   /** The old content of the files that have since been modified or deleted. */
-  readonly changed: ReadonlyMap<string, Source>;
+  readonly changed: ReadonlyMap<string, ReadResult>;
   /** Folders that count as unchanged: nested repositories that are not submodules, and the submodules in `unread`. */
   readonly uncompared: readonly string[];
   /** Submodules that lack their former commit, as a shallow one does after an update. */
@@ -52,17 +52,27 @@ export function mergeBase(reference: string, cwd: string, flag: string): { reado
  * Reads the files at the merge base. The files in `named` are compared whatever their extension.
  * Git is never asked to read the content of working-tree files, because it would run the filters from the repository's configuration.
  */
-export function readPast(reference: string, cwd: string, named: readonly string[], flag = `\`--changed-since ${reference}\``): Past {
+export function readMergeBaseSnapshot(
+  reference: string,
+  cwd: string,
+  named: readonly string[],
+  flag = `\`--changed-since ${reference}\``,
+): CommitSnapshot {
   return readCommit(mergeBase(reference, cwd, flag), cwd, named, flag);
 }
 
 /** The files at exactly the commit `base` of the repository in `root`. */
-export function readCommit({ root, base }: ReturnType<typeof mergeBase>, cwd: string, named: readonly string[], flag: string): Past {
-  const asked = new Set(named.map((name) => pathWithin(root, slashed(path.resolve(cwd, name)))));
+export function readCommit(
+  { root, base }: ReturnType<typeof mergeBase>,
+  cwd: string,
+  named: readonly string[],
+  flag: string,
+): CommitSnapshot {
+  const asked = new Set(named.map((name) => pathWithin(root, withForwardSlashes(path.resolve(cwd, name)))));
   const files = new Map<string, Entry['kind']>();
-  const changed = new Map<string, Source>();
+  const changed = new Map<string, ReadResult>();
   const uncompared: string[] = [];
-  const unread: Past['unread'][number][] = [];
+  const unread: CommitSnapshot['unread'][number][] = [];
 
   /**
    * Adds the files of one commit of the repository or a submodule, whose folder is `now` and was `then`. Returns false if the commit is
@@ -86,7 +96,7 @@ export function readCommit({ root, base }: ReturnType<typeof mergeBase>, cwd: st
         continue;
       }
       files.set(file, mode === '120000' ? 'link' : 'file');
-      if (mode !== '120000' && (matters(file) || asked.has(file)) && !isBlob(id, placeIn(root, file))) blobs.set(file, id);
+      if (mode !== '120000' && (affectsFindings(file) || asked.has(file)) && !matchesBlobId(id, placeIn(root, file))) blobs.set(file, id);
     }
     for (const [file, source] of readBlobs(directory, flag, blobs, options)) changed.set(file, source);
     uncompared.push(...untrackedRepositories(directory, flag, options).map((name) => path.posix.join(now, name)));
@@ -104,10 +114,15 @@ function readTree(directory: string, flag: string, commit: string, options: GitO
   });
 }
 
-const isUncompared = ({ uncompared }: Past, file: string): boolean => uncompared.some((folder) => pathWithin(folder, file) !== undefined);
+const isUncompared = ({ uncompared }: CommitSnapshot, file: string): boolean =>
+  uncompared.some((folder) => pathWithin(folder, file) !== undefined);
 
 /** A note for each submodule with targets that could not be compared. */
-export function unreadNotes({ root, unread }: Past, targets: readonly PlainTarget[], disk: RunDisk): readonly string[] {
+export function unreadSubmoduleNotes(
+  { root, unread }: CommitSnapshot,
+  targets: readonly TargetWithoutSettings[],
+  disk: RunDisk,
+): readonly string[] {
   return unread
     .filter(({ folder }) => targets.some(({ file }) => pathWithin(placeIn(root, folder), disk.stat(file)?.real ?? file) !== undefined))
     .map(
@@ -117,15 +132,15 @@ export function unreadNotes({ root, unread }: Past, targets: readonly PlainTarge
 }
 
 /** Whether a file can contain findings, or affect those of other files. */
-function matters(file: string): boolean {
+function affectsFindings(file: string): boolean {
   return (
     !isFetchedOrBuilt(file) &&
-    (isElixir(file) || isNotebook(file) || kindOf(file) !== undefined || /(?:^|\/)\.(?:gitignore|netsplit\.json)$/.test(file))
+    (isElixir(file) || isNotebook(file) || manifestKindOf(file) !== undefined || /(?:^|\/)\.(?:gitignore|netsplit\.json)$/.test(file))
   );
 }
 
 /** Whether the file's content has the git blob id `name`, either as it is or with CRLF converted to LF, for Windows checkouts. */
-export function isBlob(name: string, file: string): boolean {
+export function matchesBlobId(name: string, file: string): boolean {
   const bytes = readRegularFile(file);
   if ('kind' in bytes) return false;
   const nameOf = (content: Buffer) =>
@@ -144,8 +159,8 @@ export function readBlobs(
   flag: string,
   blobs: ReadonlyMap<string, string>,
   options: GitOptions = {},
-): ReadonlyMap<string, Source> {
-  const found = new Map<string, Source>();
+): ReadonlyMap<string, ReadResult> {
+  const found = new Map<string, ReadResult>();
   if (blobs.size === 0) return found;
   const answer = git(root, flag, ['cat-file', '--batch'], { ...options, input: [...blobs.values(), ''].join('\n') }) ?? Buffer.alloc(0);
   let at = 0;
@@ -161,7 +176,7 @@ export function readBlobs(
 }
 
 /** Returns the targets that are new or modified. Throws a `Failure` if a target is outside the repository. */
-export function changedTargets<T extends PlainTarget>(past: Past, targets: readonly T[], disk: RunDisk): readonly T[] {
+export function changedTargets<T extends TargetWithoutSettings>(past: CommitSnapshot, targets: readonly T[], disk: RunDisk): readonly T[] {
   return targets.filter(({ file, shown }) => {
     const own = pathWithin(past.root, disk.stat(file)?.real ?? file);
     if (own === undefined) throw new Failure(`\`--changed-since\`: \`${shown}\` is not in the repository of the working directory.`);
@@ -170,13 +185,13 @@ export function changedTargets<T extends PlainTarget>(past: Past, targets: reado
 }
 
 /** Whether a file is new, modified or deleted. `file` is relative to the repository root. */
-export const isChanged = (past: Past, file: string): boolean =>
+export const isChanged = (past: CommitSnapshot, file: string): boolean =>
   !isUncompared(past, file) && (past.changed.has(file) || !past.files.has(file));
 
-const missing: Missing = { kind: 'missing', reason: 'does not exist' };
+const missingFile: MissingEntry = { kind: 'missing', reason: 'does not exist' };
 
 /** Returns a view of the disk with the repository at the base commit. Symbolic links resolve to their current targets. */
-export function pastDisk(past: Past, now: RunDisk): RunDisk {
+export function diskAtCommit(past: CommitSnapshot, now: RunDisk): RunDisk {
   const { root, files, changed } = past;
   const folders = new Map<string, Map<string, Entry['kind']>>([['', new Map()]]);
   const add = (file: string, kind: Entry['kind']): void => {
@@ -198,19 +213,19 @@ export function pastDisk(past: Past, now: RunDisk): RunDisk {
     reals.set(folder, real);
     return real;
   };
-  const put = new Map<string, Source>();
+  const put = new Map<string, ReadResult>();
   return {
     ...now,
     list(directory) {
       const folder = pathWithin(root, realOf(directory));
       if (folder === undefined || isUncompared(past, folder)) return now.list(directory);
       const entries = folders.get(folder);
-      return entries ? [...entries].map(([name, kind]) => ({ name, kind })) : missing;
+      return entries ? [...entries].map(([name, kind]) => ({ name, kind })) : missingFile;
     },
     read(file) {
       const own = pathWithin(root, placeIn(realOf(folderOf(file) ?? file), nameOf(file)));
       if (own === undefined || isUncompared(past, own)) return put.get(file) ?? now.read(file);
-      return put.get(file) ?? (files.has(own) ? (changed.get(own) ?? now.read(file)) : missing);
+      return put.get(file) ?? (files.has(own) ? (changed.get(own) ?? now.read(file)) : missingFile);
     },
     put: (file, source) => void put.set(file, source),
   };

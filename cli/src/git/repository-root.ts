@@ -1,7 +1,7 @@
 /** Finds the repository root, which paths in reports for GitHub and GitLab are relative to. */
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { isWithin, upwards } from '../../../host/paths';
+import { isWithin, selfAndAncestors } from '../../../host/paths';
 import type { Host } from '../terminal/host';
 
 /** The checkout of the CI job, else the nearest git repository, else the working directory. */
@@ -13,5 +13,5 @@ export function repositoryRoot({ cwd, env }: Pick<Host, 'cwd' | 'env'>): string 
   // Prefer the job's workspace, so that paths in a submodule are relative to the outer repository. The checkout may also be in a subfolder
   // of it.
   if (job !== undefined && isRepository(job)) return job;
-  return upwards(cwd).find((directory) => isWithin(job ?? directory, directory) && isRepository(directory)) ?? job ?? cwd;
+  return selfAndAncestors(cwd).find((directory) => isWithin(job ?? directory, directory) && isRepository(directory)) ?? job ?? cwd;
 }

@@ -17,7 +17,7 @@ export interface GitResult {
 }
 
 /** Unsets the variables that, inside a git hook, would point git at the outer repository. */
-const withoutRepository = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined, GIT_COMMON_DIR: undefined };
+const unsetRepositoryEnv = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined, GIT_COMMON_DIR: undefined };
 
 /** If git cannot be started, throws a `Failure` whose message starts with `flag`. */
 export function runGit(directory: string, flag: string, args: readonly string[], { input = '', isNested }: GitOptions = {}): GitResult {
@@ -25,7 +25,7 @@ export function runGit(directory: string, flag: string, args: readonly string[],
     // Do not start in the project: Windows searches the working directory first, and a project could contain a `git.exe`.
     cwd: path.dirname(process.execPath),
     // Disable lazy fetching: a partial clone would fetch missing objects with a command from the repository's configuration.
-    env: { ...process.env, ...(isNested && withoutRepository), GIT_NO_LAZY_FETCH: '1', GIT_ALLOW_PROTOCOL: '', LC_ALL: 'C' },
+    env: { ...process.env, ...(isNested && unsetRepositoryEnv), GIT_NO_LAZY_FETCH: '1', GIT_ALLOW_PROTOCOL: '', LC_ALL: 'C' },
     input,
     maxBuffer: 256 * 1024 * 1024,
   });

@@ -4,14 +4,14 @@ import path from 'node:path';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import { type GitOptions, gitRecords } from './run-git';
 
-export interface Index {
+export interface GitIndex {
   /** The submodules that are checked out. */
   readonly submodules: readonly string[];
   /** The files that a sparse checkout leaves out. */
   readonly sparse: ReadonlySet<string>;
 }
 
-export function readIndex(root: string, flag: string, options: GitOptions): Index {
+export function readIndex(root: string, flag: string, options: GitOptions): GitIndex {
   const submodules: string[] = [];
   const sparse = new Set<string>();
   for (const record of gitRecords(root, flag, ['ls-files', '-z', '-t', '--stage'], options) ?? []) {

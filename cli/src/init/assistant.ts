@@ -11,19 +11,19 @@ import { sectionsOf } from '../../../design/shared/learnings';
 import { bytesOf, disk, reasonOf } from '../../../host/disk';
 import { saveSection } from '../design/knowledge-base';
 import { Failure } from '../failure';
-import { placeOf, writeFile } from '../files/atomic-write';
+import { resolveWriteTarget, writeFile } from '../files/atomic-write';
 import type { Host } from '../terminal/host';
 
 export function instructAssistants(host: Host): void {
   // The skill comes first, so that no section points to a missing file.
   for (const name of skillPaths) host.note(`${name}: ${saveSkill(name, host.cwd)}`);
-  savePointer('AGENTS.md', host);
-  if (existsSync(path.join(host.cwd, 'CLAUDE.md'))) savePointer('CLAUDE.md', host);
+  saveSkillReference('AGENTS.md', host);
+  if (existsSync(path.join(host.cwd, 'CLAUDE.md'))) saveSkillReference('CLAUDE.md', host);
   host.note('Now describe a symptom to your assistant. Its MCP server is `netsplit mcp`; `--allow-run` lets it run your code.');
 }
 
-function savePointer(name: string, host: Host): void {
-  const found = sectionsOf(read(name, host.cwd)?.text ?? '').filter(({ id }) => id === agentsSection.id);
+function saveSkillReference(name: string, host: Host): void {
+  const found = sectionsOf(readIfExists(name, host.cwd)?.text ?? '').filter(({ id }) => id === agentsSection.id);
   if (found.length === 0 || found.some(({ intact }) => intact)) saveSection(path.join(host.cwd, name), agentsSection, host);
   else host.note(`${name}: kept, because its Netsplit section was edited. For the current text, delete the section and run this again.`);
 }
@@ -31,7 +31,7 @@ function savePointer(name: string, host: Host): void {
 /** Writes the skill file unless the user has edited it. Returns the outcome for the user, such as `created.` */
 function saveSkill(name: string, cwd: string): string {
   const file = path.join(cwd, name);
-  const old = read(name, cwd);
+  const old = readIfExists(name, cwd);
   const text = withChecksum(skill());
   if (old) {
     const current = `${old.text.trim().replaceAll('\r\n', '\n')}\n`;
@@ -40,7 +40,7 @@ function saveSkill(name: string, cwd: string): string {
       return 'kept, because it was edited. For the current text, delete it and run this again.';
   }
   try {
-    mkdirSync(path.dirname(placeOf(file, cwd)), { recursive: true });
+    mkdirSync(path.dirname(resolveWriteTarget(file, cwd)), { recursive: true });
     const content = old ? bytesOf(text.replaceAll('\n', lineEnding(old.text)), old.encoding) : text;
     if (writeFile(file, content, old ? bytesOf(old.text, old.encoding) : 'nothing', cwd)) return old ? 'updated.' : 'created.';
   } catch (error) {
@@ -57,7 +57,7 @@ const checksumOpening = '\n<!-- netsplit:skill sum=';
  */
 const withChecksum = (text: string): string => `${text}${checksumOpening}${checksum(text)} -->\n`;
 
-function read(name: string, cwd: string): SourceText | undefined {
+function readIfExists(name: string, cwd: string): SourceText | undefined {
   const file = path.join(cwd, name);
   if (!existsSync(file)) return undefined;
   const source = disk.read(file);

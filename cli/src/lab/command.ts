@@ -1,10 +1,10 @@
 import { labRules } from '../../../core/lint/lab-rules';
 import type { Place } from '../../../lab/history/place';
 import type * as Lab from '../../../lab/index';
-import { type Command, type Definition, defineCommand } from '../commands/command';
+import { type Command, type CommandDefinition, defineCommand } from '../commands/command';
 import { Failure } from '../failure';
-import { relativePath, type Shown, shownFrom } from '../files/shown-paths';
-import { formatOf, type Parsed } from '../options/arguments';
+import { createPathFormatter, type PathFormatter, relativePath } from '../files/shown-paths';
+import { formatOf, type ParsedArguments } from '../options/arguments';
 import { openConfigured, openReporter } from '../output/publish-findings';
 import type { Findings, Note, Report } from '../output/report';
 import { describeFindings } from '../output/report';
@@ -22,7 +22,7 @@ export interface Problem {
   readonly place?: Place | undefined;
 }
 
-export interface Outcome extends Occurrences {
+export interface LabOutcome extends Occurrences {
   readonly problems: readonly Problem[];
   readonly hasStopped: boolean;
   /** Merges findings that share a cause. Runs after suppression comments and the baseline have been applied. */
@@ -38,15 +38,15 @@ export interface Outcome extends Occurrences {
    */
   readonly ran: string | ((report: Report) => string);
   /** Returns notes on what the run did and did not cover. They go to stderr if the format has no room for them. */
-  coverage(shown: Shown, report: Report): readonly string[];
-  pretty(report: Report, shown: Shown, colours: Colours): string;
+  coverage(shown: PathFormatter, report: Report): readonly string[];
+  pretty(report: Report, shown: PathFormatter, colours: Colours): string;
   /** Returns the next-step advice for a report that is written to a file. */
   next?(report: Report): string;
-  json(report: Report, shown: Shown): object;
+  json(report: Report, shown: PathFormatter): object;
 }
 
 /** The part of an outcome that `--verbose` changes. */
-export type Wording = Pick<Outcome, 'ran' | 'coverage' | 'pretty' | 'next'>;
+export type ReportWording = Pick<LabOutcome, 'ran' | 'coverage' | 'pretty' | 'next'>;
 
 /** The context that `race`, `drill` and `verify` receive along with their flags. */
 export interface LabRun {
@@ -55,14 +55,14 @@ export interface LabRun {
   /** Warns that a file is not run, because its name ends in neither `.race.exs` nor `.drill.exs`. */
   noteMisnamed(file: string): void;
   /** The findings that `report` would show. It writes nothing. */
-  preview(outcome: Occurrences & Pick<Outcome, 'fold'>): Promise<Report>;
+  preview(outcome: Occurrences & Pick<LabOutcome, 'fold'>): Promise<Report>;
   /** Writes the report to stdout and to the files that the flags name. */
-  report(outcome: Outcome): Promise<{ readonly report: Report; readonly status: ExitStatus }>;
+  report(outcome: LabOutcome): Promise<{ readonly report: Report; readonly status: ExitStatus }>;
 }
 
-interface LabCommand extends Omit<Definition, 'run'> {
+interface LabCommand extends Omit<CommandDefinition, 'run'> {
   readonly name: 'race' | 'drill' | 'verify';
-  run(parsed: Parsed, host: Host, run: LabRun): Promise<ExitStatus>;
+  run(parsed: ParsedArguments, host: Host, run: LabRun): Promise<ExitStatus>;
 }
 
 export function labCommand({ name, run, ...definition }: LabCommand): Command {
@@ -88,7 +88,7 @@ export function labCommand({ name, run, ...definition }: LabCommand): Command {
 
 async function openLabReporter(
   name: LabCommand['name'],
-  parsed: Parsed,
+  parsed: ParsedArguments,
   format: LabFormat,
   project: LabProject,
   host: Host,
@@ -105,7 +105,7 @@ async function openLabReporter(
     return { findings, baselineOf: await baselinesOf(opened, paths) };
   };
   const report: LabRun['report'] = async (outcome) => {
-    const shown = shownFrom(cwd, outcome.root);
+    const shown = createPathFormatter(cwd, outcome.root);
     const problems = outcome.problems.map(
       ({ message, place }): Note => ({
         path: shown(place?.path ?? 'mix.exs'),

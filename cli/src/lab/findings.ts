@@ -1,7 +1,7 @@
 /** The failures of a run as ordinary findings: one for each rule and line, after the configuration and the suppression comments. */
 
 import path from 'node:path';
-import type { Asked } from '../../../core/lint/configuration';
+import type { UserSettings } from '../../../core/lint/configuration';
 import { labRule } from '../../../core/lint/lab-rules';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { DesignKind, Severity } from '../../../core/lint/rule';
@@ -9,15 +9,23 @@ import { type Directive, parseDirectives } from '../../../core/lint/suppression'
 import { appAt } from '../../../core/project/project';
 import type { Range } from '../../../core/text/positions';
 import { designNameAt } from '../../../core/workspace/design';
-import { slashed } from '../../../host/disk';
+import { withForwardSlashes } from '../../../host/disk';
 import { isWithin } from '../../../host/paths';
 import type { Place } from '../../../lab/history/place';
-import { type Shown, shownFrom } from '../files/shown-paths';
+import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import { byPath } from '../lint/collect-results';
 import { targetOf } from '../lint/find-targets';
 import type { RunWorkspace } from '../lint/open-workspace';
 import type { Findings } from '../output/report';
-import { type Document, documentOf, findingsOf, lineRange, type Report, type ReportedFinding, type Suppressed } from '../output/report';
+import {
+  type Document,
+  documentOf,
+  findingsOf,
+  lineRange,
+  type Report,
+  type ReportedFinding,
+  type SuppressedFinding,
+} from '../output/report';
 
 export interface LabFailure {
   readonly rule: string;
@@ -52,7 +60,7 @@ export function labFindingsOf<F extends LabFailure, S>(report: Report) {
   return findingsOf(report) as readonly { readonly path: string; readonly finding: LabFinding<F, S> }[];
 }
 
-export function jsonPlace(place: Place | undefined, shown: Shown): object {
+export function jsonPlace(place: Place | undefined, shown: PathFormatter): object {
   return place ? { path: shown(place.path), line: place.line } : {};
 }
 
@@ -65,9 +73,14 @@ export interface Occurrences {
   readonly isSaved?: boolean;
 }
 
-export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWorkspace, asked: Asked, cwd: string): Promise<Findings> {
+export async function findingsFrom(
+  run: Occurrences,
+  { workspace, disk }: RunWorkspace,
+  asked: UserSettings,
+  cwd: string,
+): Promise<Findings> {
   const { root, occurrences } = run;
-  const shown = shownFrom(cwd, root);
+  const shown = createPathFormatter(cwd, root);
   const documents = documentsOf(run, disk, shown);
   const documentAt = (file: string): Document => documents.get(shown(file)) ?? documentOf('');
   const rangeOf = ({ path: file, line }: Place): Range => lineRange(documentAt(file), line);
@@ -82,7 +95,7 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
     place &&
     parseDirectives(await factsAt(place)).find(({ rules, covers }) => covers(rangeOf(place).start) && rules.some(({ id }) => id === rule));
   const subjectAt = async (place: Place) => {
-    const { apps = [] } = (await workspace.projects.factsOf(slashed(root))) ?? {};
+    const { apps = [] } = (await workspace.projects.factsOf(withForwardSlashes(root))) ?? {};
     return { ...designNameAt(await factsAt(place), rangeOf(place)), project: shown(appAt(apps, place.path)?.root || '.') || '.' };
   };
   const directives = new Map<Occurrence, Directive | undefined>();
@@ -96,8 +109,8 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
     );
   }
 
-  const files = new Map<string, { path: string; findings: LintFinding[]; suppressed: Suppressed[] }>();
-  for (const group of grouped(occurrences, (occurrence) => directives.get(occurrence) !== undefined)) {
+  const files = new Map<string, { path: string; findings: LintFinding[]; suppressed: SuppressedFinding[] }>();
+  for (const group of groupByRuleAndLine(occurrences, (occurrence) => directives.get(occurrence) !== undefined)) {
     const [{ failure, related: steps, designKind }] = group;
     const { place, message } = failure;
     const rule = labRule(failure.rule);
@@ -131,7 +144,7 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
   return { results: [...files.values()].sort(byPath), documents };
 }
 
-function grouped(
+function groupByRuleAndLine(
   occurrences: readonly Occurrence[],
   isSuppressed: (occurrence: Occurrence) => boolean,
 ): Iterable<readonly [Occurrence, ...Occurrence[]]> {
@@ -144,15 +157,15 @@ function grouped(
   return groups.values();
 }
 
-const mostLines = 1_000_000;
+const maxPaddedLines = 1_000_000;
 
 /** A source that is missing or too short is padded with empty lines, so that its places keep their line numbers. */
-function documentsOf({ root, occurrences, isSaved }: Occurrences, disk: RunWorkspace['disk'], shown: Shown): Map<string, Document> {
+function documentsOf({ root, occurrences, isSaved }: Occurrences, disk: RunWorkspace['disk'], shown: PathFormatter): Map<string, Document> {
   const lastLines = new Map<string, number>();
   for (const { failure, related, formerPlace = failure.place } of occurrences) {
     for (const { place } of [failure, ...related, { place: formerPlace }]) {
       const file = path.resolve(root, place.path);
-      lastLines.set(file, Math.min(Math.max(lastLines.get(file) ?? 1, place.line), mostLines));
+      lastLines.set(file, Math.min(Math.max(lastLines.get(file) ?? 1, place.line), maxPaddedLines));
     }
   }
   return new Map(

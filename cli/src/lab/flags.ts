@@ -2,12 +2,12 @@
 
 import path from 'node:path';
 import { limits } from '../../../core/text/limits';
-import { slashed } from '../../../host/disk';
+import { withForwardSlashes } from '../../../host/disk';
 import type { Shard } from '../../../lab/shard';
 import type { FileArgument } from '../../../lab/written';
 import { Failure } from '../failure';
 import { formatNames } from '../format/formats';
-import { duration, type Flags, type Parsed } from '../options/arguments';
+import { type Flags, type ParsedArguments, readDurationFlag } from '../options/arguments';
 import { directoryAt } from '../options/project-argument';
 import { sharedFlags } from '../options/shared-flags';
 
@@ -31,10 +31,10 @@ export const bootFlags: Flags = {
 export const sharedLabFlags = sharedFlags(labFormats, 'pretty');
 
 /** Converts `budgetFlags` and `bootFlags` to lab options. */
-export function readRunOptions(parsed: Parsed) {
+export function readRunOptions(parsed: ParsedArguments) {
   return {
     shard: shardOf(parsed.value('shard')),
-    budgetMs: duration(parsed, 'time-budget'),
+    budgetMs: readDurationFlag(parsed, 'time-budget'),
     databaseHosts: parsed.values('database-host'),
     nodeNames: parsed.values('node-name'),
     offline: parsed.has('offline'),
@@ -57,11 +57,12 @@ interface FileKind {
 }
 
 /** The files of `FILE[:LINE]` and `DIRECTORY` arguments. */
-export function namedFiles({ positionals }: Parsed, cwd: string, { name, filesIn, adviceFor }: FileKind): readonly FileArgument[] {
+export function namedFiles({ positionals }: ParsedArguments, cwd: string, { name, filesIn, adviceFor }: FileKind): readonly FileArgument[] {
   return positionals.flatMap((argument) => {
     const line = /:(\d{1,9})$/.exec(argument);
     const file = path.resolve(cwd, argument.slice(0, line?.index));
-    if (directoryAt(argument.slice(0, line?.index), cwd) === slashed(file)) return filesIn(file).map((found) => ({ file: found }));
+    if (directoryAt(argument.slice(0, line?.index), cwd) === withForwardSlashes(file))
+      return filesIn(file).map((found) => ({ file: found }));
     if (!file.endsWith(`.${name}.exs`)) throw new Failure(`\`${argument}\` is not a ${name} file (*.${name}.exs).${adviceFor(file)}`);
     return [{ file, ...(line && { line: Number(line[1]) }) }];
   });

@@ -1,6 +1,6 @@
 /** Progress output while the lab runs: a status line on a terminal, an occasional line in a log, or JSON events. */
 
-import { type Shown, shownFrom } from '../files/shown-paths';
+import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 
@@ -10,13 +10,13 @@ export type LabEvent =
   | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly remainingMs: number };
 
 /** Formats one command's progress events. */
-export interface Narration<Event extends LabEvent> {
+export interface ProgressFormatter<Event extends LabEvent> {
   /** Whether progress events come many times a second, so that most can be dropped. */
   readonly isFrequent: boolean;
   /** The noun in "Scenario 2 of 5". The default is `Scenario`. */
   readonly unit?: string;
   /** The fields of an event in `--format events`, besides `type`. */
-  json(event: Event, shown: Shown): object;
+  json(event: Event, shown: PathFormatter): object;
   /** Called for every event. For a `progress` event, returns the details that end the status line. */
   status(event: Event): readonly string[];
 }
@@ -79,9 +79,9 @@ class Heartbeat {
   }
 }
 
-export function streamedProgress<Event extends LabEvent>(host: Host, { isFrequent, json }: Narration<Event>): Progress<Event> {
+export function createEventProgress<Event extends LabEvent>(host: Host, { isFrequent, json }: ProgressFormatter<Event>): Progress<Event> {
   const isDue = throttle(isFrequent ? 250 : 0);
-  let shown: Shown = (file) => file;
+  let shown: PathFormatter = (file) => file;
   const message = (text: string) => writeEvent(host, { type: 'message', text });
   const isStatusDue = throttle(5000);
   return {
@@ -89,7 +89,7 @@ export function streamedProgress<Event extends LabEvent>(host: Host, { isFrequen
     status: (text) => isStatusDue() && message(text),
     event(event) {
       const { type } = event;
-      if (event.type === 'planned') shown = shownFrom(host.cwd, event.root);
+      if (event.type === 'planned') shown = createPathFormatter(host.cwd, event.root);
       if (type !== 'progress' || isDue()) writeEvent(host, { type, ...(type === 'planned' && { version: 1 }), ...json(event, shown) });
     },
     clear() {},
@@ -97,7 +97,11 @@ export function streamedProgress<Event extends LabEvent>(host: Host, { isFrequen
 }
 
 /** Shows progress on stderr. The first message, which announces what will run, appears even if `isQuiet`. */
-export function shownProgress<Event extends LabEvent>(host: Host, narration: Narration<Event>, isQuiet: boolean): Progress<Event> {
+export function createTextProgress<Event extends LabEvent>(
+  host: Host,
+  formatter: ProgressFormatter<Event>,
+  isQuiet: boolean,
+): Progress<Event> {
   const { statusLine, note } = host;
   const show = (text: string) => (statusLine ? statusLine.show(text) : note(oneLine(text)));
   // CI systems stop a job that is silent for long.
@@ -116,13 +120,13 @@ export function shownProgress<Event extends LabEvent>(host: Host, narration: Nar
       heartbeat.stage = text;
     },
     event(event) {
-      const details = narration.status(event);
+      const details = formatter.status(event);
       if (event.type !== 'progress' || isQuiet) return;
       const { finished, total, remainingMs } = event;
       const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
       // The details come last, because a narrow terminal cuts the line off.
       const parts = [
-        `${narration.unit ?? 'Scenario'} ${Math.min(finished + 1, total)} of ${total}`,
+        `${formatter.unit ?? 'Scenario'} ${Math.min(finished + 1, total)} of ${total}`,
         ...(remainingMs >= 1000 ? [`about ${left} left`] : []),
         ...details,
       ];

@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type * as Lab from '../../../lab/index';
-import type { Parsed } from '../options/arguments';
+import type { ParsedArguments } from '../options/arguments';
 import { directoryAt, isProjectDirectory, noProjectAt } from '../options/project-argument';
 
 export interface LabProject {
@@ -14,7 +14,7 @@ export interface LabProject {
 }
 
 /** Finds the project from, in order: `--project`, a single directory argument, the working directory, or the first file. */
-export function projectAndFiles(parsed: Parsed, cwd: string, lab: typeof Lab): { project: LabProject; files: readonly string[] } {
+export function projectAndFiles(parsed: ParsedArguments, cwd: string, lab: typeof Lab): { project: LabProject; files: readonly string[] } {
   const rootAt = (directory: string): string | undefined => {
     try {
       return lab.findProjectRoot(directory);

@@ -1,21 +1,23 @@
 /** Runs the user's application with progress, until it is done or interrupted. */
 import path from 'node:path';
 import type { LabOptions } from '../../../lab/lab';
-import { folderOf } from '../cache/user-folder';
+import { userCacheFolder } from '../cache/user-folder';
 import { Failure } from '../failure';
-import type { Parsed } from '../options/arguments';
+import type { ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';
-import { type LabEvent, type Narration, shownProgress, streamedProgress } from './progress';
+import { createEventProgress, createTextProgress, type LabEvent, type ProgressFormatter } from './progress';
 
 export async function runInLab<Event extends LabEvent, Result>(
-  parsed: Parsed,
+  parsed: ParsedArguments,
   host: Host,
   root: string,
-  narration: Narration<Event>,
+  formatter: ProgressFormatter<Event>,
   run: (options: LabOptions & { onEvent(event: Event): void }) => Promise<Result>,
 ): Promise<Result> {
   const progress =
-    parsed.value('format') === 'events' ? streamedProgress(host, narration) : shownProgress(host, narration, parsed.has('no-progress'));
+    parsed.value('format') === 'events'
+      ? createEventProgress(host, formatter)
+      : createTextProgress(host, formatter, parsed.has('no-progress'));
   const controller = new AbortController();
   const interrupt = () => controller.abort(new Failure('interrupted before any scenario ran.'));
   // A second signal ends the process as usual; the nodes halt with it.
@@ -28,7 +30,7 @@ export async function runInLab<Event extends LabEvent, Result>(
     return await run({
       cwd: root,
       env,
-      cache: folderOf(env),
+      cache: userCacheFolder(env),
       copies: parsed.values('copy').map((file) => path.resolve(host.cwd, file)),
       signal: controller.signal,
       progress: progress.message,

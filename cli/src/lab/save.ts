@@ -2,9 +2,9 @@
 
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { placeOf, writeFile } from '../files/atomic-write';
+import { resolveWriteTarget, writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
-import { writing } from '../options/output-paths';
+import { writeOrFail } from '../options/output-paths';
 import type { Host } from '../terminal/host';
 
 /** Writes files into `test/netsplit`, and returns the new paths. A name that is taken by different content gets a numeric suffix. */
@@ -17,10 +17,10 @@ export function saveFiles(
   const saved: string[] = [];
   for (const { name, text } of files) {
     const numbered = (n: number) => path.join(root, 'test', 'netsplit', n === 1 ? name : name.replace('.', `_${n}.`));
-    writing(`the ${kind} file`, numbered(1), host.cwd, () => {
+    writeOrFail(`the ${kind} file`, numbered(1), host.cwd, () => {
       let n = 1;
       while (existsSync(numbered(n)) && readFileSync(numbered(n), 'utf8') !== text) n++;
-      mkdirSync(path.dirname(placeOf(numbered(n), root)), { recursive: true });
+      mkdirSync(path.dirname(resolveWriteTarget(numbered(n), root)), { recursive: true });
       if (writeFile(numbered(n), text, 'nothing', root)) saved.push(relativePath(host.cwd, numbered(n)));
     });
   }

@@ -11,7 +11,7 @@ export interface Row {
 }
 
 /** A longer name overflows its column instead of widening it for all rows. */
-const widestName = 50;
+const maxNameWidth = 50;
 
 export function rowLines(rows: readonly Row[], colours: Colours): readonly string[] {
   const paints: Record<string, Colours['dim']> = {
@@ -21,7 +21,7 @@ export function rowLines(rows: readonly Row[], colours: Colours): readonly strin
     inconclusive: colours.yellow,
   };
   const statusWidth = Math.max(0, ...rows.map(({ status }) => status.length));
-  const nameWidth = Math.max(0, ...rows.map(({ name }) => (name.length > widestName ? 0 : name.length)));
+  const nameWidth = Math.max(0, ...rows.map(({ name }) => (name.length > maxNameWidth ? 0 : name.length)));
   return rows.flatMap(({ status, name, remark = '', notes = [] }) => [
     `  ${(paints[status] ?? String)(status.replace('-', ' ').padEnd(statusWidth))}  ${oneLine(name).padEnd(nameWidth)}  ${oneLine(remark)}`.trimEnd(),
     ...notes.map((note) => `${' '.repeat(statusWidth + 4)}${colours.dim(oneLine(note))}`),
@@ -29,16 +29,16 @@ export function rowLines(rows: readonly Row[], colours: Colours): readonly strin
 }
 
 /** Joins blocks of lines with a blank line between them, skipping empty blocks. */
-export const paragraphs = (blocks: readonly (readonly string[])[]): string =>
+export const joinParagraphs = (blocks: readonly (readonly string[])[]): string =>
   `${blocks.flatMap((lines) => lines.join('\n') || []).join('\n\n')}\n`;
 
 /** Lists the first `most` names, as in `a, b and 3 more`. */
-export function firstOf(names: readonly string[], most: number): string {
+export function abbreviateList(names: readonly string[], most: number): string {
   return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
 }
 
 /** Counts the hidden findings, as in ` (2 suppressed, 1 in the baseline)`. Returns '' if there are none. */
-export function hiddenIn({ summary: { suppressed, inBaseline } }: Report): string {
+export function describeHiddenFindings({ summary: { suppressed, inBaseline } }: Report): string {
   const parts = [suppressed > 0 && `${suppressed} suppressed`, inBaseline > 0 && `${inBaseline} in the baseline`].filter(Boolean);
   return parts.length > 0 ? ` (${parts.join(', ')})` : '';
 }

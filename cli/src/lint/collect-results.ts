@@ -2,11 +2,11 @@
 
 import path from 'node:path';
 import type { LintFinding } from '../../../core/lint/linter';
-import type { Related } from '../../../core/lint/rule';
-import type { Linted } from '../../../core/workspace/linting';
+import type { RelatedPlace } from '../../../core/lint/rule';
+import type { LintedFile } from '../../../core/workspace/linting';
 import type { RunDisk } from '../files/disk-snapshot';
 import { comparePaths, relativePath } from '../files/shown-paths';
-import { type Document, documentOf, type FileResult, type Findings, type ReportedFinding, type Suppressed } from '../output/report';
+import { type Document, documentOf, type FileResult, type Findings, type ReportedFinding, type SuppressedFinding } from '../output/report';
 import type { Target } from './find-targets';
 
 /** Sorts by path, as reports do. Items with the same path keep their order. */
@@ -15,20 +15,20 @@ export function byPath(a: { readonly path: string }, b: { readonly path: string 
 }
 
 /** Returns a collector of lint results and their documents. `all` returns the results sorted by path. */
-export function collect(cwd: string, disk: RunDisk) {
+export function createResultCollector(cwd: string, disk: RunDisk) {
   const results: FileResult[] = [];
   const documents = new Map<string, Document>();
   return {
-    add(linted: ReadonlyMap<string, Linted>, targets: ReadonlyMap<string, Target>): void {
+    add(linted: ReadonlyMap<string, LintedFile>, targets: ReadonlyMap<string, Target>): void {
       for (const [file, { text, result }] of linted) {
         const target = targets.get(file);
         if (!target || (result.findings.length === 0 && result.suppressed.length === 0)) continue;
         documents.set(target.shown, documentOf(text));
-        const shown = <T extends LintFinding>(finding: T): T => withShownPlaces(finding, target, cwd, disk, documents);
+        const shown = <T extends LintFinding>(finding: T): T => withDisplayPaths(finding, target, cwd, disk, documents);
         results.push({
           path: target.shown,
           findings: result.findings.map(shown),
-          suppressed: result.suppressed.map((finding: Suppressed) => shown(finding)),
+          suppressed: result.suppressed.map((finding: SuppressedFinding) => shown(finding)),
         });
       }
     },
@@ -37,37 +37,37 @@ export function collect(cwd: string, disk: RunDisk) {
 }
 
 /** The finding with the paths of its related places and suggested edits relative to the working directory; places in files that cannot be read are left out. */
-function withShownPlaces<T extends ReportedFinding>(
+function withDisplayPaths<T extends ReportedFinding>(
   finding: T,
   target: Target,
   cwd: string,
   disk: RunDisk,
   documents: Map<string, Document>,
 ): T {
-  const shownPath = (place: Pick<Related, 'path'>): string | undefined => {
-    const file = placeOfRelated(place, target);
+  const shownPath = (place: Pick<RelatedPlace, 'path'>): string | undefined => {
+    const file = resolveRelatedPath(place, target);
     const source = disk.read(file);
     if (source.kind !== 'text') return undefined;
     const shown = relativePath(cwd, file);
     if (!documents.has(shown)) documents.set(shown, documentOf(source.text));
     return shown;
   };
-  const shown = <Place extends Pick<Related, 'path'>>(places: readonly Place[]): readonly Place[] =>
+  const shown = <Place extends Pick<RelatedPlace, 'path'>>(places: readonly Place[]): readonly Place[] =>
     places.flatMap((place) => {
       const path = shownPath(place);
       return path === undefined ? [] : [{ ...place, path }];
     });
-  const { related, offers, designSubject } = finding;
-  const project = designSubject?.project === undefined ? undefined : placeOfRelated({ path: designSubject.project }, target);
+  const { related, preparedSuggestions, designSubject } = finding;
+  const project = designSubject?.project === undefined ? undefined : resolveRelatedPath({ path: designSubject.project }, target);
   return {
     ...finding,
     ...(project && { designSubject: { ...designSubject, project: relativePath(cwd, project) } }),
     ...(related && { related: shown(related) }),
-    ...(offers && { offers: offers.map((one) => ({ ...one, edits: shown(one.edits) })) }),
+    ...(preparedSuggestions && { preparedSuggestions: preparedSuggestions.map((one) => ({ ...one, edits: shown(one.edits) })) }),
   };
 }
 
 /** Returns the absolute path of a finding's related location, whose own path is relative to the project. */
-export function placeOfRelated({ path: other }: Pick<Related, 'path'>, { file, settings }: Target): string {
+export function resolveRelatedPath({ path: other }: Pick<RelatedPlace, 'path'>, { file, settings }: Target): string {
   return other === undefined ? file : path.resolve(settings.root ?? path.dirname(file), other);
 }

@@ -6,35 +6,35 @@ import type { ProjectFacts } from '../../../core/project/project';
 import type { ReadProblem } from '../../../core/text/problem';
 import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
 import { withCheckedFixes } from '../../../core/workspace/fixing';
-import type { Linted, Linter } from '../../../core/workspace/linting';
-import { type Offering, offersWith } from '../../../core/workspace/suggestions';
+import type { LintedFile, Linter } from '../../../core/workspace/linting';
+import { prepareUserSuggestions, type SuggestionFormatting } from '../../../core/workspace/suggestions';
 import type { FileSettings } from '../../../core/workspace/workspace';
 import type { ReportedFinding } from '../output/report';
 
 /** A file's text, with its settings and project. */
-export interface Job {
+export interface FileJob {
   readonly settings: FileSettings;
   readonly text: string;
   readonly project: ProjectFacts | undefined;
 }
 
 /** A file with the rules to run on it: `candidates` are those whose triggers match. */
-export interface LintJob extends Job {
+export interface LintJob extends FileJob {
   readonly candidates: readonly Rule[];
   /** The project at the commit of `--changed-since`. */
   readonly previous: ProjectFacts | undefined;
   /** Absent unless the report shows suggestions. */
-  readonly offering: Offering | undefined;
+  readonly suggestionScope: SuggestionFormatting | undefined;
   /** Whether fixes are shown or applied, and so must pass the gate. */
   readonly usesFixes: boolean;
 }
 
 export interface FileLinter {
-  candidates(job: Job): readonly Rule[];
-  problemOf(job: Omit<Job, 'project'>, quickly: boolean): ReadProblem | undefined;
+  candidates(job: FileJob): readonly Rule[];
+  problemOf(job: Omit<FileJob, 'project'>, quickly: boolean): ReadProblem | undefined;
   /** Whether `lint` will parse the text. */
   needsTree(job: LintJob): boolean;
-  lint(job: LintJob): Linted;
+  lint(job: LintJob): LintedFile;
 }
 
 export function createFileLinter(linter: Linter): FileLinter {
@@ -42,29 +42,29 @@ export function createFileLinter(linter: Linter): FileLinter {
     candidates: ({ settings, text, project }) => linter.candidates(settings, text, project),
     problemOf: ({ settings, text }, quickly) => linter.problemOf(settings, text, quickly),
     needsTree: ({ settings, candidates }) => candidates.length > 0 && settings.subject === 'elixir',
-    lint({ settings, text, project, candidates, previous, offering, usesFixes }) {
+    lint({ settings, text, project, candidates, previous, suggestionScope, usesFixes }) {
       const found = linter.lint(settings, text, project, candidates, previous);
       const linted = usesFixes ? withCheckedFixes(found) : found;
-      return { ...linted, result: withOffers(linted, offering) };
+      return { ...linted, result: withPreparedSuggestions(linted, suggestionScope) };
     },
   };
 }
 
 /** Only this many findings per file get suggestions, because checking each suggestion lints the file again. */
-const mostSuggested = 100;
+const maxFindingsWithSuggestions = 100;
 
-/** Replaces each finding's `suggestions`, which would keep the file's IR in memory, by prepared ones in `offers`. */
-function withOffers(linted: Linted, offering: Offering | undefined): LintResult {
+/** Replaces each finding's `suggestions`, which would keep the file's IR in memory, by prepared ones in `preparedSuggestions`. */
+function withPreparedSuggestions(linted: LintedFile, suggestionScope: SuggestionFormatting | undefined): LintResult {
   const { result } = linted;
   const failures = [...result.failures];
   const findings = result.findings.map((finding, index): ReportedFinding => {
     const { suggestions: _, ...plain } = finding;
-    const isOffered = offering && index < mostSuggested;
+    const isOffered = suggestionScope && index < maxFindingsWithSuggestions;
     const design = designKindOf(finding) && { designSubject: designSubjectOf(finding, linted) };
     const refusals = [...(finding.refusals ?? [])];
     const refuse = (refusal: Refusal, at: number) => refusals.push({ ...refusal, isFirst: at === 0 && !finding.fix && !finding.refusals });
-    const offers = isOffered ? offersWith(offering, finding, linted, (failure) => failures.push(failure), refuse) : [];
-    return { ...plain, ...design, offers, ...(refusals.length > 0 && { refusals }) };
+    const preparedSuggestions = isOffered ? prepareUserSuggestions(suggestionScope, finding, linted, (failure) => failures.push(failure), refuse) : [];
+    return { ...plain, ...design, preparedSuggestions, ...(refusals.length > 0 && { refusals }) };
   });
   return { ...result, findings, failures };
 }

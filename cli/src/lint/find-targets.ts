@@ -1,12 +1,12 @@
 /** Expands the command line's paths to the files to lint, each with its settings. */
 import { statSync } from 'node:fs';
 import path from 'node:path';
-import { type Asked, withAsked } from '../../../core/lint/configuration';
+import { overrideWithSettings, type UserSettings } from '../../../core/lint/configuration';
 import { lineStarts, positionAt } from '../../../core/text/positions';
 import type { ConfigurationFile } from '../../../core/workspace/configurations';
 import { pathWithin, placeIn } from '../../../core/workspace/places';
 import type { FileSettings, Workspace } from '../../../core/workspace/workspace';
-import { reasonOf, slashed } from '../../../host/disk';
+import { reasonOf, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import { comparePaths, relativePath } from '../files/shown-paths';
 import type { Note } from '../output/report';
@@ -22,16 +22,16 @@ export interface Target {
 }
 
 /** A target before its settings are looked up. */
-export type PlainTarget = Omit<Target, 'settings'>;
+export type TargetWithoutSettings = Omit<Target, 'settings'>;
 
 /** Looks up a file's settings. For an invalid configuration, throws a `Failure` that lists every error. */
-export async function targetOf(plain: PlainTarget, workspace: Workspace, asked: Asked, cwd: string): Promise<Target> {
-  const settings = await workspace.settingsOf(plain.file, (configuration) => withAsked(configuration, asked));
-  if (settings.configuration) refuseErrors(settings.configuration, cwd);
+export async function targetOf(plain: TargetWithoutSettings, workspace: Workspace, asked: UserSettings, cwd: string): Promise<Target> {
+  const settings = await workspace.settingsOf(plain.file, (configuration) => overrideWithSettings(configuration, asked));
+  if (settings.configuration) requireValidConfiguration(settings.configuration, cwd);
   return { ...plain, settings };
 }
 
-function refuseErrors({ file, text, errors, unreadable }: ConfigurationFile, cwd: string): void {
+function requireValidConfiguration({ file, text, errors, unreadable }: ConfigurationFile, cwd: string): void {
   const shown = relativePath(cwd, file);
   if (unreadable !== undefined) throw new Failure(`the configuration \`${shown}\` cannot be read: ${unreadable}.`);
   if (errors.length === 0) return;
@@ -43,7 +43,7 @@ function refuseErrors({ file, text, errors, unreadable }: ConfigurationFile, cwd
   throw new Failure(`the configuration is not valid.\n${places.join('\n')}`);
 }
 
-export interface Found {
+export interface FoundTargets {
   /** Sorted by display path, without duplicates or files that the configuration excludes. */
   readonly targets: readonly Target[];
   /** The number of files that the configuration excludes. */
@@ -53,9 +53,9 @@ export interface Found {
 }
 
 /** Finds the files to lint at the given paths. Throws a `Failure` if a path does not exist. */
-export async function findTargets(args: readonly string[], workspace: Workspace, asked: Asked, cwd: string): Promise<Found> {
+export async function findTargets(args: readonly string[], workspace: Workspace, asked: UserSettings, cwd: string): Promise<FoundTargets> {
   const notes: Note[] = [];
-  const found = new Map<string, PlainTarget>();
+  const found = new Map<string, TargetWithoutSettings>();
   /** Resolves the symbolic links in a path. */
   const realOf = async (place: string): Promise<string> => (await workspace.files.stat(place))?.real ?? place;
   const add = (file: string, real: string, named: boolean): void => {
@@ -63,7 +63,7 @@ export async function findTargets(args: readonly string[], workspace: Workspace,
     if (!known || (named && !known.named)) found.set(real, { file, shown: relativePath(cwd, file), named });
   };
   for (const argument of args) {
-    const place = slashed(path.resolve(cwd, argument));
+    const place = withForwardSlashes(path.resolve(cwd, argument));
     if (!isDirectory(place, argument)) {
       add(place, await realOf(place), true);
       continue;

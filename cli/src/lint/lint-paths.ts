@@ -1,6 +1,6 @@
 /** Lints paths for commands that process the findings further, such as `review`, `doctor` and `learn`. */
 
-import type { Asked } from '../../../core/lint/configuration';
+import type { UserSettings } from '../../../core/lint/configuration';
 import type { Rule } from '../../../core/lint/rule';
 import type { ProjectFacts } from '../../../core/project/project';
 import { rules } from '../../../core/rules/index';
@@ -17,11 +17,11 @@ import { openWorkspace, type RunWorkspace } from './open-workspace';
 
 export type Progress = (done: number, total: number) => void;
 
-interface Wanted {
+interface LintPathsOptions {
   /** The rules to run. Defaults to all. */
   readonly rules?: readonly Rule[];
   /** Rule levels and a profile that override the configuration. */
-  readonly asked?: Asked;
+  readonly asked?: UserSettings;
   readonly suggesting?: boolean;
   readonly progress?: Progress | undefined;
   /** Filters the files to lint. Defaults to all. */
@@ -31,7 +31,7 @@ interface Wanted {
 /** Lints the paths with their configuration, and reports unreadable files through `note`. */
 export async function lintPaths(
   paths: readonly string[],
-  { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets, suggesting = false, progress }: Wanted,
+  { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets, suggesting = false, progress }: LintPathsOptions,
   { cwd, note }: Pick<Host, 'cwd' | 'note'>,
   opened: RunWorkspace,
 ): Promise<LintRun> {
@@ -52,7 +52,7 @@ export async function lintPaths(
 /** Lints the files of one project, without those of projects inside it. */
 export async function lintProject(
   root: string,
-  wanted: Omit<Wanted, 'choose'>,
+  wanted: Omit<LintPathsOptions, 'choose'>,
   host: Pick<Host, 'cwd' | 'note'>,
   opened: RunWorkspace,
 ): Promise<LintRun & { readonly project: ProjectFacts }> {

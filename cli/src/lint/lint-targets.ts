@@ -3,40 +3,40 @@
 import { setImmediate } from 'node:timers/promises';
 import { roleOf } from '../../../core/analysis/sources/file-role';
 import { onceFor } from '../../../core/elixir/facts';
-import { type Asked, withAsked } from '../../../core/lint/configuration';
+import { overrideWithSettings, type UserSettings } from '../../../core/lint/configuration';
 import type { LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import { isTooLongYaml } from '../../../core/project/platforms/yaml';
 import { manifestProblemOf } from '../../../core/project/problem';
 import type { Encoding } from '../../../core/text/encoding';
 import { codeOf } from '../../../core/text/livebook';
-import type { Source, SourceText } from '../../../core/workspace/files';
-import { type Fixed, fixAll, safetyOf } from '../../../core/workspace/fixing';
-import { createLinter, type Linted } from '../../../core/workspace/linting';
+import type { ReadResult, SourceText } from '../../../core/workspace/files';
+import { type FixResult, fixAll, safetyOf } from '../../../core/workspace/fixing';
+import { createLinter, type LintedFile } from '../../../core/workspace/linting';
 import { pathWithin, placeIn } from '../../../core/workspace/places';
-import { offeringAt } from '../../../core/workspace/suggestions';
+import { suggestionFormattingAt } from '../../../core/workspace/suggestions';
 import type { Workspace } from '../../../core/workspace/workspace';
 import type { Cache } from '../cache/index';
 import { withCache } from '../cache/linter';
 import type { RunDisk } from '../files/disk-snapshot';
 import { relativePath } from '../files/shown-paths';
 import { isChanged } from '../git/files-at-commit';
-import type { Old } from '../output/baseline';
+import type { BaseFindings } from '../output/baseline';
 import { type Coverage, type Findings, findingsOf, type Note } from '../output/report';
-import { byPath, collect } from './collect-results';
+import { byPath, createResultCollector } from './collect-results';
 import { createCoverage, problemNote } from './coverage';
 import { createFileLinter, type LintJob } from './file-linter';
-import type { PlainTarget, Target } from './find-targets';
-import { mayBeOrigin, oldAndMoved } from './moved-findings';
-import type { PastWorkspace, RunWorkspace } from './open-workspace';
+import type { Target, TargetWithoutSettings } from './find-targets';
+import { baseFindingsWithMoves, createMoveSourceTest } from './moved-findings';
+import type { BaseCommitWorkspace, RunWorkspace } from './open-workspace';
 import type { Threads } from './parser-threads';
 import { noTimings, type Timings } from './timings';
 
 /** Which fixes are applied. */
-export type Fixing = 'none' | 'safe' | 'unsafe';
+export type FixMode = 'none' | 'safe' | 'unsafe';
 
 /** The text of a file before and after its fixes. */
-export interface FixedFile extends Fixed {
+export interface FixedFile extends FixResult {
   readonly target: Target;
   readonly encoding: Encoding | undefined;
 }
@@ -52,7 +52,7 @@ export interface LintRun extends Coverage {
   /** Number of files that are not lintable text or could not be read. */
   readonly skipped: number;
   /** For `--changed-since`: the base commit's findings in the files that have findings now. */
-  readonly old: Old;
+  readonly old: BaseFindings;
 }
 
 export interface LintRequest {
@@ -62,13 +62,13 @@ export interface LintRequest {
   /** Sorted in report order. */
   readonly targets: readonly Target[];
   readonly rules: readonly Rule[];
-  readonly fixing?: Fixing;
+  readonly fixing?: FixMode;
   /** The files that may be fixed. Defaults to all. */
   readonly fixable?: ReadonlySet<string>;
   /** The files at the commit of `--changed-since`. */
-  readonly past?: PastWorkspace | undefined;
+  readonly past?: BaseCommitWorkspace | undefined;
   /** Rule overrides from the command line, needed to lint the files of `past` in the same way. */
-  readonly asked?: Asked;
+  readonly asked?: UserSettings;
   readonly cwd: string;
   readonly timings?: Timings;
   readonly threads?: Threads;
@@ -80,7 +80,7 @@ export interface LintRequest {
   /** Whether the report includes fixes even without `suggesting`, as SARIF does. */
   readonly showsFixes?: boolean;
   /** Called with each file's result. */
-  readonly watch?: (target: Target, linted: Linted) => void;
+  readonly watch?: (target: Target, linted: LintedFile) => void;
   /** Called with the number of linted targets: first with 0, then after each file. */
   readonly progress?: (done: number, total: number) => void;
 }
@@ -98,8 +98,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const notes: Note[] = [];
   const skipped = new Set<string>();
   const { coverage, examine, notes: problems } = createCoverage(steps);
-  const before = collect(cwd, disk);
-  const after = collect(cwd, disk);
+  const before = createResultCollector(cwd, disk);
+  const after = createResultCollector(cwd, disk);
   const fixes: FixedFile[] = [];
   // A set rather than a counter, because fixing lints a file more than once.
   const done = new Set<string>();
@@ -107,9 +107,9 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   request.progress?.(0, targets.length);
 
   const readTarget = (target: Target): string | undefined => {
-    const source = timings.measure('read files', () => readable(target, disk.read(target.file)));
+    const source = timings.measure('read files', () => rejectOversizedYaml(target, disk.read(target.file)));
     if (source.kind === 'text') return source.text;
-    if (!skipped.has(target.file)) notes.push(noteOf(target, source));
+    if (!skipped.has(target.file)) notes.push(skippedFileNote(target, source));
     skipped.add(target.file);
     return undefined;
   };
@@ -117,8 +117,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   /**
    * Lints one project's targets. A file that triggers no rule is only checked for syntax and left out of the result, unless `watch` is set.
    */
-  const lintGroup = async (root: string | undefined, group: readonly Target[]): Promise<ReadonlyMap<string, Linted>> => {
-    const found = new Map<string, Linted>();
+  const lintGroup = async (root: string | undefined, group: readonly Target[]): Promise<ReadonlyMap<string, LintedFile>> => {
+    const found = new Map<string, LintedFile>();
     const texts = group.flatMap((target) => {
       const text = readTarget(target);
       return text === undefined ? [] : [{ target, text }];
@@ -126,7 +126,9 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     const isCold = !cache || cache.of(root).isEmpty;
     // With a cold cache most non-test code gets parsed, for its own findings or those of other files, so start on it in the background.
     if (isCold)
-      threads?.announce(texts.flatMap(({ target, text }) => (mayRun(target.settings) ? { path: target.settings.path, text } : [])));
+      threads?.announce(
+        texts.flatMap(({ target, text }) => (isProductionSource(target.settings) ? { path: target.settings.path, text } : [])),
+      );
     const project =
       root === undefined
         ? undefined
@@ -144,7 +146,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     // call.
     for (const each of isCold && project ? texts : []) {
       const { settings } = each.target;
-      if (!mayRun(settings) || !project?.code.mayCallWrappers(projects.sourceOf(root, settings.path, each.text))) candidatesOf(each);
+      if (!isProductionSource(settings) || !project?.code.mayCallWrappers(projects.sourceOf(root, settings.path, each.text)))
+        candidatesOf(each);
     }
     for (const each of texts) {
       const { target, text } = each;
@@ -152,8 +155,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       const candidates = candidatesOf(each);
       if (candidates.length === 0) unneeded.push({ target, text });
       if (candidates.length === 0 && !watch) continue;
-      const offering = request.suggesting ? await offeringAt(settings, workspace) : undefined;
-      const job = { settings, text, project, candidates, previous, offering, usesFixes };
+      const suggestionScope = request.suggesting ? await suggestionFormattingAt(settings, workspace) : undefined;
+      const job = { settings, text, project, candidates, previous, suggestionScope, usesFixes };
       jobs.set(target, job);
     }
     const needed = [...jobs].flatMap(([{ file, settings }, job]) =>
@@ -162,7 +165,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     // Summarise ahead only files with candidate rules: three quarters of them need a summary, and few others do. A warm cache already has
     // most.
     threads?.announce(needed);
-    threads?.summarise(isCold ? needed.filter(mayRun) : []);
+    threads?.summarise(isCold ? needed.filter(isProductionSource) : []);
     for (const { target } of unneeded) markDone(target);
     for (const target of loweredFirst([...jobs.keys()], request.lowered ?? [])) {
       const job = jobs.get(target) as LintJob;
@@ -178,15 +181,15 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       markDone(target);
     }
     for (const { target, text } of unneeded) timings.measure('check syntax', () => examine(target, text, false));
-    return new Map([...jobs.keys()].flatMap(({ file }) => (found.has(file) ? [[file, found.get(file) as Linted]] : [])));
+    return new Map([...jobs.keys()].flatMap(({ file }) => (found.has(file) ? [[file, found.get(file) as LintedFile]] : [])));
   };
 
   /** Applies fixes to one project's files in memory, and returns the lint results after them. */
   const fixGroup = async (
     root: string | undefined,
     group: ReadonlyMap<string, Target>,
-    first: ReadonlyMap<string, Linted>,
-  ): Promise<ReadonlyMap<string, Linted>> => {
+    first: ReadonlyMap<string, LintedFile>,
+  ): Promise<ReadonlyMap<string, LintedFile>> => {
     const encodings = new Map([...first.keys()].map((file) => [file, (disk.read(file) as SourceText).encoding]));
     const outcome = await fixAll(first, {
       isWanted: (finding, file) => (fixable?.has(file) ?? true) && (fixing === 'unsafe' || safetyOf(finding) === 'safe'),
@@ -220,7 +223,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     before.add(linted, group);
     after.add(fixing === 'none' ? linted : await fixGroup(root, group, linted), group);
     if (root !== undefined) {
-      if (group.has(placeIn(root, 'mix.exs'))) notes.push(...lockNotes(root, request));
+      if (group.has(placeIn(root, 'mix.exs'))) notes.push(...lockfileNotes(root, request));
       projects.drop(root);
     }
     threads?.forget();
@@ -232,7 +235,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const files = targets.length - skipped.size - coverage.incomplete - coverage.templates;
   const [first, last] = [before.all(), after.all()];
   const withFindings = new Set([...findingsOf(first), ...findingsOf(last)].map(({ path: shown }) => shown));
-  const old = past ? await findOld(first, withFindings, request, past) : new Map();
+  const old = past ? await lintBaseCommit(first, withFindings, request, past) : new Map();
   return { before: first, after: last, fixes, notes: [...notes, ...problems].sort(byPath), files, skipped: skipped.size, ...coverage, old };
 }
 
@@ -252,10 +255,10 @@ function* loweredFirst(targets: readonly Target[], lowered: string[]): Iterable<
   }
 }
 
-const mayRun = ({ path }: { readonly path: string }): boolean => path.endsWith('.ex') && roleOf(path) !== 'test';
+const isProductionSource = ({ path }: { readonly path: string }): boolean => path.endsWith('.ex') && roleOf(path) !== 'test';
 
 /** Warns about a malformed `mix.lock`. It has no findings of its own, but findings in other files depend on its versions. */
-function lockNotes(root: string, { workspace, disk, cwd }: LintRequest): readonly Note[] {
+function lockfileNotes(root: string, { workspace, disk, cwd }: LintRequest): readonly Note[] {
   const shown = relativePath(cwd, placeIn(root, 'mix.lock'));
   const source = disk.read(placeIn(root, 'mix.lock'));
   if (source.kind === 'not text') return [{ path: shown, message: `not read: ${source.reason}`, cause: source.reason, fatal: false }];
@@ -265,18 +268,23 @@ function lockNotes(root: string, { workspace, disk, cwd }: LintRequest): readonl
 }
 
 /** Lints the base commit's version of the files in `shown`, and of the files that findings in `now` may have moved from. */
-async function findOld(now: Findings, shown: ReadonlySet<string>, request: LintRequest, past: PastWorkspace): Promise<Old> {
+async function lintBaseCommit(
+  now: Findings,
+  shown: ReadonlySet<string>,
+  request: LintRequest,
+  past: BaseCommitWorkspace,
+): Promise<BaseFindings> {
   const { rules, cwd, asked = { levels: new Map() } } = request;
   const { workspace, disk, commit } = past;
   const changedTexts = new Map<string, string>();
-  const addChanged = ({ file, shown }: PlainTarget): void => {
+  const addChanged = ({ file, shown }: TargetWithoutSettings): void => {
     const source = request.disk.read(file);
     changedTexts.set(shown, source.kind === 'text' ? source.text : '');
   };
-  const plains: PlainTarget[] = request.targets.filter((target) => shown.has(target.shown));
+  const plains: TargetWithoutSettings[] = request.targets.filter((target) => shown.has(target.shown));
   const ownPaths = plains.map(({ file }) => pathWithin(commit.root, request.disk.stat(file)?.real ?? file));
   for (const [at, plain] of plains.entries()) if (isChanged(commit, ownPaths[at] ?? '')) addChanged(plain);
-  const isOrigin = mayBeOrigin(now, changedTexts);
+  const isOrigin = createMoveSourceTest(now, changedTexts);
   const withFindings = new Set(ownPaths);
   for (const [own, source] of commit.changed) {
     if (withFindings.has(own) || source.kind !== 'text' || !isOrigin(source.text)) continue;
@@ -287,10 +295,10 @@ async function findOld(now: Findings, shown: ReadonlySet<string>, request: LintR
   }
   const targets: Target[] = [];
   for (const plain of plains) {
-    const settings = await workspace.settingsOf(plain.file, (configuration) => withAsked(configuration, asked));
+    const settings = await workspace.settingsOf(plain.file, (configuration) => overrideWithSettings(configuration, asked));
     if (plain.named || !settings.isExcluded) targets.push({ ...plain, settings });
   }
-  return oldAndMoved((await lintTargets({ workspace, disk, targets, rules, cwd })).before, now, changedTexts);
+  return baseFindingsWithMoves((await lintTargets({ workspace, disk, targets, rules, cwd })).before, now, changedTexts);
 }
 
 /** Groups the targets by project root, then by file. */
@@ -303,12 +311,12 @@ function byProject(targets: readonly Target[]): ReadonlyMap<string | undefined, 
   return groups;
 }
 
-function readable(target: Target, source: Source): Source {
+function rejectOversizedYaml(target: Target, source: ReadResult): ReadResult {
   if (source.kind !== 'text' || !isTooLongYaml(target.file, source.text)) return source;
   return { kind: 'not text', reason: `YAML of ${source.text.length} characters takes too long to read` };
 }
 
-function noteOf(target: Target, { kind, reason }: Exclude<Source, SourceText>): Note {
+function skippedFileNote(target: Target, { kind, reason }: Exclude<ReadResult, SourceText>): Note {
   const isLeftOut = kind === 'not text';
   return { path: target.shown, message: `${isLeftOut ? 'not linted' : 'cannot be read'}: ${reason}`, cause: reason, fatal: !isLeftOut };
 }

@@ -3,10 +3,10 @@ import { onceFor } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
 import { nameOf } from '../../../core/workspace/places';
 import { createFingerprints } from '../format/fingerprint';
-import { type Old, oldFindings } from '../output/baseline';
+import { type BaseFindings, severitiesByFingerprint } from '../output/baseline';
 import { type Findings, findingsOf } from '../output/report';
 
-interface Placed {
+interface FingerprintedFinding {
   readonly path: string;
   readonly finding: LintFinding;
   readonly fingerprint: string;
@@ -19,11 +19,11 @@ interface Placed {
 /** The current text of each new or modified file, by display path; '' for a deleted file. */
 export type ChangedTexts = ReadonlyMap<string, string>;
 
-const levelled = (text: string): string => text.replace(/\s+/g, ' ');
+const collapseWhitespace = (text: string): string => text.replace(/\s+/g, ' ');
 
-const codeOf = (text: string, { range }: LintFinding): string => levelled(text.slice(range.start, range.end));
+const codeOf = (text: string, { range }: LintFinding): string => collapseWhitespace(text.slice(range.start, range.end));
 
-function placedIn(findings: Findings): readonly Placed[] {
+function fingerprintFindings(findings: Findings): readonly FingerprintedFinding[] {
   const fingerprintOf = createFingerprints(findings);
   return findingsOf(findings).map(({ path, finding }) => {
     const text = findings.documents.get(path)?.text ?? '';
@@ -34,41 +34,41 @@ function placedIn(findings: Findings): readonly Placed[] {
 /**
  * Returns a test for whether an old text contains the code of a finding in a changed file. Only such texts need linting to detect moves.
  */
-export function mayBeOrigin(now: Findings, changed: ChangedTexts): (text: string) => boolean {
-  const codes = new Set(placedIn(now).flatMap(({ path, text, finding }) => (changed.has(path) ? codeOf(text, finding) : [])));
+export function createMoveSourceTest(now: Findings, changed: ChangedTexts): (text: string) => boolean {
+  const codes = new Set(fingerprintFindings(now).flatMap(({ path, text, finding }) => (changed.has(path) ? codeOf(text, finding) : [])));
   return (text) => {
-    const former = levelled(text);
+    const former = collapseWhitespace(text);
     return [...codes].some((code) => former.includes(code));
   };
 }
 
 /** The names of the function and macro clauses, in order. */
-const clausesIn = (text: string): readonly string[] =>
+const clauseNamesIn = (text: string): readonly string[] =>
   [...text.matchAll(/^[ \t]*def(?:macro)?p? ([\w?!]+)/gm)].map(([, name = '']) => name);
 
-const functionOf = onceFor(({ text, finding }: Placed) => ({ name: clausesIn(text.slice(0, finding.range.end)).at(-1) }));
+const functionOf = onceFor(({ text, finding }: FingerprintedFinding) => ({ name: clauseNamesIn(text.slice(0, finding.range.end)).at(-1) }));
 
 /**
  * Returns the base commit's findings, adding each moved one under its current fingerprint. An old finding matches at most once, so a copy
  * counts as new.
  */
-export function oldAndMoved(then: Findings, now: Findings, changed: ChangedTexts): Old {
-  const old = new Map(oldFindings(then));
-  const present = placedIn(now);
+export function baseFindingsWithMoves(then: Findings, now: Findings, changed: ChangedTexts): BaseFindings {
+  const old = new Map(severitiesByFingerprint(then));
+  const present = fingerprintFindings(now);
   const kept = new Set(present.map(({ fingerprint }) => fingerprint));
-  const former = placedIn(then).filter(({ path }) => changed.has(path));
+  const former = fingerprintFindings(then).filter(({ path }) => changed.has(path));
   const gone = new Set(former.filter(({ fingerprint }) => !kept.has(fingerprint)));
-  const bySubject = new Map<string, Placed[]>();
+  const bySubject = new Map<string, FingerprintedFinding[]>();
   for (const one of former) bySubject.set(one.subject, [...(bySubject.get(one.subject) ?? []), one]);
 
-  const isDeleted = (from: Placed) => changed.get(from.path) === '';
+  const isDeleted = (from: FingerprintedFinding) => changed.get(from.path) === '';
   /** If the function is still in its file, the finding was fixed there, and the same mistake elsewhere is new. */
-  const hasFunctionMoved = (from: Placed, to: Placed) => {
+  const hasFunctionMoved = (from: FingerprintedFinding, to: FingerprintedFinding) => {
     const { name } = functionOf(from);
-    const count = (text: string) => clausesIn(text).filter((other) => other === name).length;
+    const count = (text: string) => clauseNamesIn(text).filter((other) => other === name).length;
     return name === functionOf(to).name && count(changed.get(from.path) ?? '') < count(from.text);
   };
-  const surestFirst: readonly ((from: Placed, to: Placed) => boolean)[] = [
+  const surestFirst: readonly ((from: FingerprintedFinding, to: FingerprintedFinding) => boolean)[] = [
     (from, to) => from.text === to.text,
     (from, to) => nameOf(from.path) === nameOf(to.path) && hasFunctionMoved(from, to),
     hasFunctionMoved,

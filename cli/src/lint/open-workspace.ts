@@ -5,10 +5,10 @@ import { createExtractor } from '../../../core/elixir/extract';
 import { rules } from '../../../core/rules/index';
 import { pathWithin } from '../../../core/workspace/places';
 import { createWorkspace, type Workspace } from '../../../core/workspace/workspace';
-import { slashed } from '../../../host/disk';
+import { withForwardSlashes } from '../../../host/disk';
 import type { Cache } from '../cache/index';
 import { createDisk, type RunDisk } from '../files/disk-snapshot';
-import { type Past, pastDisk } from '../git/files-at-commit';
+import { type CommitSnapshot, diskAtCommit } from '../git/files-at-commit';
 import type { Threads } from './parser-threads';
 import { noTimings, type Timings } from './timings';
 
@@ -18,11 +18,11 @@ export interface RunWorkspace {
   /** The paths of the files that were lowered to IR, most recent last. */
   readonly lowered: string[];
   /** The workspace at the base commit of `--changed-since`. */
-  readonly past?: PastWorkspace;
+  readonly past?: BaseCommitWorkspace;
 }
 
-export interface PastWorkspace extends RunWorkspace {
-  readonly commit: Past;
+export interface BaseCommitWorkspace extends RunWorkspace {
+  readonly commit: CommitSnapshot;
 }
 
 interface RunOptions {
@@ -32,21 +32,23 @@ interface RunOptions {
   readonly threads?: Threads;
   readonly cache?: Cache | undefined;
   readonly timings?: Timings;
-  readonly past?: Past | undefined;
+  readonly past?: CommitSnapshot | undefined;
 }
 
 /**
  * How many characters of source keep their IR in memory. Ten times the editor's limit: a run is short, and would otherwise lower a third of
  * its files twice.
  */
-const keptText = 4_000_000;
+const irCacheCharacters = 4_000_000;
 
 export async function openWorkspace(cwd: string, named: readonly string[], options: RunOptions = {}): Promise<RunWorkspace> {
   const { disk = createDisk(), timings = noTimings, past, threads } = options;
-  const opened = slashed(cwd);
-  const others = named.map((name) => slashed(path.resolve(cwd, name))).filter((place) => pathWithin(opened, place) === undefined);
+  const opened = withForwardSlashes(cwd);
+  const others = named
+    .map((name) => withForwardSlashes(path.resolve(cwd, name)))
+    .filter((place) => pathWithin(opened, place) === undefined);
   const extract = await createExtractor(threads?.treeOf);
-  const configuration = options.configuration === undefined ? undefined : slashed(path.resolve(cwd, options.configuration));
+  const configuration = options.configuration === undefined ? undefined : withForwardSlashes(path.resolve(cwd, options.configuration));
   const lowered: string[] = [];
   const open = (files: RunDisk, cache?: Cache): RunWorkspace => ({
     disk: files,
@@ -56,7 +58,7 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
       folders: () => [opened, ...others],
       rules,
       recorderOf: cache?.of,
-      tuning: { keptText, derivedAhead: threads?.derivedAhead },
+      tuning: { keptText: irCacheCharacters, derivedAhead: threads?.derivedAhead },
       extract(...source) {
         lowered.push(source[0]);
         return timings.measure('parse', () => extract(...source));
@@ -65,7 +67,7 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
     }),
   });
   if (!past) return open(disk, options.cache);
-  const before = pastDisk(past, disk);
+  const before = diskAtCommit(past, disk);
   // The current `--config` file applies to the base commit too.
   if (configuration !== undefined) before.put(configuration, disk.read(configuration));
   return { ...open(disk, options.cache), past: { ...open(before), commit: past } };

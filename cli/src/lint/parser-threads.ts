@@ -4,12 +4,21 @@
  */
 import { availableParallelism } from 'node:os';
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import type { Tuning } from '../../../core/analysis/sources/project-sources';
+import type { PerformanceOptions } from '../../../core/analysis/sources/project-sources';
 import { summarise } from '../../../core/analysis/summaries/summary';
 import type { PackedTree } from '../../../core/elixir/read';
-import { broughtBy } from '../cache/changes';
+import { useExpansionJson } from '../cache/changes';
 import { decode } from '../cache/encoding';
-import { type Batch, done, type File, type Result, type Summarised, taken, type Wanted, waiting } from './thread-protocol';
+import {
+  type Batch,
+  type File,
+  type SummaryRequest,
+  stateDone,
+  stateTaken,
+  stateWaiting,
+  type WorkerResult,
+  type WorkerSummary,
+} from './thread-protocol';
 
 export interface Threads {
   /** Starts parsing, in the background, files that will probably be needed in roughly this order. */
@@ -21,16 +30,16 @@ export interface Threads {
    */
   treeOf(text: string, parse: (text: string) => PackedTree): PackedTree;
   /** Returns a worker's summary if it is ready. Never blocks: otherwise the main thread computes it. */
-  readonly derivedAhead: NonNullable<Tuning['derivedAhead']>;
+  readonly derivedAhead: NonNullable<PerformanceOptions['derivedAhead']>;
   /** Frees all results, and cancels the work that has not started. */
   forget(): void;
 }
 
 /** Below this many characters to parse, a worker is not worth its startup cost. */
-const worthwhile = 200_000;
+const minCharactersForWorker = 200_000;
 
 /** How long to wait for a worker's parse before parsing on the main thread, in case the worker has died. */
-const patience = 2_000;
+const workerTimeoutMs = 2_000;
 
 /**
  * `jobs` includes the main thread. The default is at most one worker: each costs memory, and the main thread's rules take longer than the
@@ -40,7 +49,7 @@ export function createThreads(program: string, jobs: number | undefined): Thread
   const most = (jobs ?? Math.min(availableParallelism(), 2)) - 1;
   const announced = new Map<string, Omit<Batch, 'port'> & { readonly index: number }>();
   const trees = new Map<string, PackedTree>();
-  const summaries = new Map<string, Summarised>();
+  const summaries = new Map<string, WorkerSummary>();
   const started: Batch[] = [];
 
   function indexIn({ files }: Batch, text: string): number | [] {
@@ -51,7 +60,7 @@ export function createThreads(program: string, jobs: number | undefined): Thread
   function receive(): void {
     for (const { files, port } of started) {
       for (let sent = receiveMessageOnPort(port); sent; sent = receiveMessageOnPort(port)) {
-        const result: Result = sent.message;
+        const result: WorkerResult = sent.message;
         const { text } = files[result.index] as File;
         if ('tree' in result) trees.set(text, result.tree);
         else summaries.set(text, result);
@@ -62,7 +71,8 @@ export function createThreads(program: string, jobs: number | undefined): Thread
   function parsedElsewhere(text: string): PackedTree | undefined {
     const job = announced.get(text);
     if (!job) return undefined;
-    if (Atomics.compareExchange(job.parsing, job.index, waiting, done) === taken) Atomics.wait(job.parsing, job.index, taken, patience);
+    if (Atomics.compareExchange(job.parsing, job.index, stateWaiting, stateDone) === stateTaken)
+      Atomics.wait(job.parsing, job.index, stateTaken, workerTimeoutMs);
     receive();
     return trees.get(text);
   }
@@ -72,14 +82,14 @@ export function createThreads(program: string, jobs: number | undefined): Thread
       const files = [...new Map(given.map((file) => [file.text, file])).values()].filter(
         ({ text }) => !announced.has(text) && !trees.has(text),
       );
-      if (most === 0 || (jobs === undefined && files.reduce((size, { text }) => size + text.length, 0) < worthwhile)) return;
+      if (most === 0 || (jobs === undefined && files.reduce((size, { text }) => size + text.length, 0) < minCharactersForWorker)) return;
       const states = () => new Int32Array(new SharedArrayBuffer(4 * files.length));
       const work = { files, parsing: states(), summarising: states() };
       for (const [index, { text }] of files.entries()) announced.set(text, { ...work, index });
-      for (let count = 0; count < Math.min(most, files.length); count++) started.push(start(program, work));
+      for (let count = 0; count < Math.min(most, files.length); count++) started.push(startWorker(program, work));
     },
     summarise(files) {
-      for (const batch of started) batch.port.postMessage(files.flatMap(({ text }) => indexIn(batch, text)) satisfies Wanted);
+      for (const batch of started) batch.port.postMessage(files.flatMap(({ text }) => indexIn(batch, text)) satisfies SummaryRequest);
     },
     treeOf(text, parse) {
       const tree = trees.get(text) ?? parsedElsewhere(text) ?? parse(text);
@@ -89,17 +99,17 @@ export function createThreads(program: string, jobs: number | undefined): Thread
     derivedAhead({ path, text }, derive, macros) {
       const job = derive === summarise ? announced.get(text) : undefined;
       if (job?.files[job.index]?.path !== path) return undefined;
-      Atomics.store(job.summarising, job.index, done);
+      Atomics.store(job.summarising, job.index, stateDone);
       receive();
       const made = summaries.get(text);
       summaries.delete(text);
       // Comparing the expansions also records each `use` for the cache, as lowering the file would.
-      return made?.uses.every(([use, brought]) => broughtBy(macros, use) === brought) ? decode(made.summary) : undefined;
+      return made?.uses.every(([use, brought]) => useExpansionJson(macros, use) === brought) ? decode(made.summary) : undefined;
     },
     forget() {
       for (const { parsing, summarising, port } of started.splice(0)) {
-        parsing.fill(done);
-        summarising.fill(done);
+        parsing.fill(stateDone);
+        summarising.fill(stateDone);
         port.close();
       }
       announced.clear();
@@ -110,7 +120,7 @@ export function createThreads(program: string, jobs: number | undefined): Thread
 }
 
 /** Starts a worker, and returns its batch with the main thread's end of the channel. */
-function start(program: string, work: Omit<Batch, 'port'>): Batch {
+function startWorker(program: string, work: Omit<Batch, 'port'>): Batch {
   const { port1, port2 } = new MessageChannel();
   const workerData: Batch = { ...work, port: port2 };
   const worker = new Worker(program, { workerData, transferList: [port2], resourceLimits: { maxYoungGenerationSizeMb: 8 } });

@@ -20,14 +20,14 @@ export interface Batch {
   readonly port: MessagePort;
 }
 
-export const [waiting, taken, done] = [0, 1, 2];
+export const [stateWaiting, stateTaken, stateDone] = [0, 1, 2];
 
 /** The indexes of the files to summarise. */
-export type Wanted = readonly number[];
+export type SummaryRequest = readonly number[];
 
-export type Result = { readonly index: number } & ({ readonly tree: PackedTree } | Summarised);
+export type WorkerResult = { readonly index: number } & ({ readonly tree: PackedTree } | WorkerSummary);
 
-export interface Summarised {
+export interface WorkerSummary {
   /** Encoded as the cache stores it, so that a summary which nobody asks for is never decoded. */
   readonly summary: Uint8Array;
   /** The expansion that the worker assumed for each `use`. It may be wrong, because a worker knows only the macros in its batch. */

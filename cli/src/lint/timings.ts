@@ -1,7 +1,7 @@
 /** Where the time of a run goes, for `--timings`. */
 import { performance } from 'node:perf_hooks';
 import type { Finding, Rule } from '../../../core/lint/rule';
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 
 export interface Timings {
   /** Runs `step` and adds its duration to `name`, excluding nested steps. */
@@ -12,7 +12,7 @@ export interface Timings {
   describe(): string;
 }
 
-const slowest = 10;
+const slowestRulesShown = 10;
 
 export function createTimings(): Timings {
   const steps = new Map<string, number>();
@@ -40,7 +40,7 @@ export function createTimings(): Timings {
     measure: (name, step) =>
       run(
         step,
-        (own) => add(steps, name, own),
+        (own) => addToTotal(steps, name, own),
         (whole) => whole,
       ),
     timed: (rule) => ({
@@ -53,12 +53,12 @@ export function createTimings(): Timings {
             () => {
               for (const finding of rule.check(file, context)) found.push(finding);
             },
-            (own) => add(rules, rule.id, own),
+            (own) => addToTotal(rules, rule.id, own),
             (_, inner) => inner,
           );
           yield* found;
         } catch (error) {
-          add(unfinished, rule.id, 1);
+          addToTotal(unfinished, rule.id, 1);
           yield* found;
           throw error;
         }
@@ -67,16 +67,18 @@ export function createTimings(): Timings {
         checkProject: (project) =>
           run(
             () => [...(rule.checkProject?.(project) ?? [])],
-            (own) => add(rules, rule.id, own),
+            (own) => addToTotal(rules, rule.id, own),
             (_, inner) => inner,
           ),
       }),
     }),
     describe: () =>
       [
-        ...rows([...steps]),
-        ...(rules.size > 0 ? ['The slowest rules:', ...rows([...rules].sort((a, b) => b[1] - a[1]).slice(0, slowest))] : []),
-        ...[...unfinished].map(([id, files]) => `${id} did not finish on ${counted(files, 'file')}`),
+        ...timingRows([...steps]),
+        ...(rules.size > 0
+          ? ['The slowest rules:', ...timingRows([...rules].sort((a, b) => b[1] - a[1]).slice(0, slowestRulesShown))]
+          : []),
+        ...[...unfinished].map(([id, files]) => `${id} did not finish on ${countWithNoun(files, 'file')}`),
       ].join('\n'),
   };
 }
@@ -84,10 +86,10 @@ export function createTimings(): Timings {
 /** Measures nothing. */
 export const noTimings: Timings = { measure: (_, step) => step(), timed: (rule) => rule, describe: () => '' };
 
-function add(sums: Map<string, number>, name: string, time: number): void {
+function addToTotal(sums: Map<string, number>, name: string, time: number): void {
   sums.set(name, (sums.get(name) ?? 0) + time);
 }
 
-function rows(times: readonly (readonly [string, number])[]): readonly string[] {
+function timingRows(times: readonly (readonly [string, number])[]): readonly string[] {
   return times.map(([name, time]) => `${time.toFixed(1).padStart(9)} ms  ${name}`);
 }

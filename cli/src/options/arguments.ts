@@ -2,7 +2,7 @@
 import { parseArgs } from 'node:util';
 import { amountOf, type Limit, limits } from '../../../core/text/limits';
 import { didYouMean } from '../../../core/text/nearest';
-import { enumerated } from '../../../core/text/words';
+import { joinWithAnd } from '../../../core/text/words';
 import { Failure } from '../failure';
 import { flagsOfCommands } from './known-names';
 
@@ -18,7 +18,7 @@ export interface Flag {
 
 export type Flags = Readonly<Record<string, Flag>>;
 
-export interface Parsed {
+export interface ParsedArguments {
   /** The raw arguments. */
   readonly args: readonly string[];
   readonly positionals: readonly string[];
@@ -32,7 +32,7 @@ export interface Parsed {
 export const helpFlag: Flags = { help: { short: 'h', help: 'show this help' } };
 
 /** Reads the arguments that follow a command's name. Throws a Failure for a flag that the command does not have or that is used wrongly. */
-export function parseArguments(args: readonly string[], flags: Flags): Parsed {
+export function parseArguments(args: readonly string[], flags: Flags): ParsedArguments {
   const options = Object.fromEntries(
     Object.entries(flags).map(([name, flag]) => [
       name,
@@ -50,7 +50,7 @@ export function parseArguments(args: readonly string[], flags: Flags): Parsed {
     if (token.kind === 'positional') positionals.push(token.value);
     if (token.kind !== 'option') continue;
     const flag = Object.hasOwn(flags, token.name) ? flags[token.name] : undefined;
-    if (!flag) throw new Failure(`unknown flag \`${token.rawName}\`.${adviceFor(token.name, token.rawName, flags)}`);
+    if (!flag) throw new Failure(`unknown flag \`${token.rawName}\`.${unknownFlagHint(token.name, token.rawName, flags)}`);
     const values = given.get(token.name) ?? [];
     if (flag.value === undefined) {
       if (token.value !== undefined) throw new Failure(`\`${token.rawName}\` takes no value, got \`${token.value}\`.`);
@@ -72,12 +72,12 @@ export function parseArguments(args: readonly string[], flags: Flags): Parsed {
 }
 
 /** Returns a hint for an unknown flag, which may be a format's name, another command's flag, or a typo. */
-function adviceFor(name: string, rawName: string, flags: Flags): string {
+function unknownFlagHint(name: string, rawName: string, flags: Flags): string {
   // Take the format names from the start of the help text of `--format`.
   const [formats = ''] = flags.format?.help.split('(') ?? [];
   if (formats.split(/,? or |[,\s]+/).includes(name)) return ` Did you mean \`--format ${name}\`?`;
   const owners = Object.entries(flagsOfCommands).flatMap(([command, names]) => (names.includes(name) ? `\`netsplit ${command}\`` : []));
-  return `${owners.length > 0 ? ` It is a flag of ${enumerated(owners)}.` : ''}${didYouMean(rawName, namesOf(flags))}`;
+  return `${owners.length > 0 ? ` It is a flag of ${joinWithAnd(owners)}.` : ''}${didYouMean(rawName, namesOf(flags))}`;
 }
 
 /** Rewrites `--flag` to `--flag=` where an optional value is omitted, so that the next argument is not consumed as its value. */
@@ -92,32 +92,32 @@ function withEmptyValues(args: readonly string[], flags: Flags): string[] {
 }
 
 /** Returns a flag's value, or `fallback` if it is absent. Throws a `Failure` unless the value is in `choices`. */
-export function choiceOf<T extends string>(parsed: Parsed, flag: string, choices: readonly T[], fallback: T): T {
+export function choiceOf<T extends string>(parsed: ParsedArguments, flag: string, choices: readonly T[], fallback: T): T {
   const value = parsed.value(flag);
   return value === undefined ? fallback : asChoice(value, choices, `\`--${flag}\``);
 }
 
 /** Returns `--format`, or `fallback` if it is absent. `pretty` and `text` also select `fallback` in a command that has neither. */
-export function formatOf<T extends string>(parsed: Parsed, formats: readonly T[], fallback: T): T {
+export function formatOf<T extends string>(parsed: ParsedArguments, formats: readonly T[], fallback: T): T {
   const value = parsed.value('format') ?? fallback;
-  return isForPeople(value) && !formats.some(isForPeople) ? fallback : asFormat(value, formats, '`--format`');
+  return isHumanReadableFormat(value) && !formats.some(isHumanReadableFormat) ? fallback : asFormat(value, formats, '`--format`');
 }
 
 /** `pretty` and `text` are synonyms for the human-readable format. */
-const isForPeople = (format: string): boolean => format === 'pretty' || format === 'text';
+const isHumanReadableFormat = (format: string): boolean => format === 'pretty' || format === 'text';
 
 export function asFormat<T extends string>(value: string, formats: readonly T[], where: string): T {
-  return formats.find((format) => isForPeople(value) && isForPeople(format)) ?? asChoice(value, formats, where);
+  return formats.find((format) => isHumanReadableFormat(value) && isHumanReadableFormat(format)) ?? asChoice(value, formats, where);
 }
 
 /** Throws a Failure if `flag` is given with one of `others`. */
-export function refuseTogether(parsed: Parsed, flag: string, others: readonly string[]): void {
+export function rejectConflictingFlags(parsed: ParsedArguments, flag: string, others: readonly string[]): void {
   const other = parsed.has(flag) ? others.find(parsed.has) : undefined;
   if (other !== undefined) throw new Failure(`\`--${flag}\` cannot be combined with \`--${other}\`.`);
 }
 
 /** Throws a Failure if `flag` is given without any of `needed`. */
-export function requireWith(parsed: Parsed, flag: string, needed: readonly string[]): void {
+export function requireCompanionFlag(parsed: ParsedArguments, flag: string, needed: readonly string[]): void {
   if (parsed.has(flag) && !needed.some(parsed.has))
     throw new Failure(`\`--${flag}\` requires ${needed.map((name) => `\`--${name}\``).join(' or ')}.`);
 }
@@ -130,7 +130,11 @@ export function asChoice<T extends string>(value: string, choices: readonly T[],
   return choice;
 }
 
-export function wholeNumber(parsed: Parsed, flag: string, { least = 1, most }: Pick<Limit, 'least' | 'most'>): number | undefined {
+export function readIntegerFlag(
+  parsed: ParsedArguments,
+  flag: string,
+  { least = 1, most }: Pick<Limit, 'least' | 'most'>,
+): number | undefined {
   const value = parsed.value(flag);
   if (value === undefined) return undefined;
   if (!/^(?:0|[1-9]\d*)$/.test(value) || Number(value) > most || Number(value) < least)
@@ -140,7 +144,7 @@ export function wholeNumber(parsed: Parsed, flag: string, { least = 1, most }: P
 
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
-export function duration(parsed: Parsed, flag: string): number | undefined {
+export function readDurationFlag(parsed: ParsedArguments, flag: string): number | undefined {
   const value = parsed.value(flag);
   if (value === undefined) return undefined;
   const [, amount, unit = 's'] = /^(\d{1,9})(ms|s|m|h)?$/.exec(value) ?? [];

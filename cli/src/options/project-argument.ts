@@ -1,10 +1,10 @@
 /** Finds the Mix project that a command-line argument refers to. */
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { reasonOf, slashed } from '../../../host/disk';
+import { reasonOf, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import type { RunWorkspace } from '../lint/open-workspace';
-import type { Parsed } from './arguments';
+import type { ParsedArguments } from './arguments';
 
 export const isProjectDirectory = (given: string, cwd: string): boolean => existsSync(path.resolve(cwd, given, 'mix.exs'));
 
@@ -18,7 +18,7 @@ export function isDirectory(given: string, cwd: string): boolean {
 
 /** Returns the absolute path of a directory, or of a file's parent. Throws a `Failure` if the path does not exist. */
 export function directoryAt(given: string, cwd: string): string {
-  const absolute = slashed(path.resolve(cwd, given));
+  const absolute = withForwardSlashes(path.resolve(cwd, given));
   try {
     return statSync(absolute).isDirectory() ? absolute : path.dirname(absolute);
   } catch (error) {
@@ -41,7 +41,7 @@ export async function projectAt(given: string, cwd: string, { workspace }: RunWo
 }
 
 /** Returns the path arguments, accepting `--project PATH` as an alternative to them. */
-export function pathsOf(parsed: Parsed): readonly string[] {
+export function pathsOf(parsed: ParsedArguments): readonly string[] {
   const [first] = parsed.positionals;
   if (first === undefined) return parsed.values('project');
   if (parsed.has('project')) throw new Failure(`\`--project\` cannot be combined with paths; got \`${first}\`.`);

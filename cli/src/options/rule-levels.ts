@@ -18,7 +18,7 @@ export function parseLevels(values: readonly string[], rules: readonly Rule[]): 
     const id = value.slice(0, equals);
     const level = levels.find((candidate) => candidate === value.slice(equals + 1));
     if (!rules.some((rule) => rule.id === id) && !retiredRule(id))
-      throw new Failure(foreignRule(`--rule ${value}`, id) ?? unknownRule(`--rule ${value}`, id, rules));
+      throw new Failure(otherCommandRuleMessage(`--rule ${value}`, id) ?? unknownRuleMessage(`--rule ${value}`, id, rules));
     if (!level) throw new Failure(`\`--rule ${value}\`: the level must be one of ${levels.join(', ')}.`);
     overrides.set(id, level);
   }
@@ -26,14 +26,14 @@ export function parseLevels(values: readonly string[], rules: readonly Rule[]): 
 }
 
 /** Returns the error message for a rule that another command reports, or undefined if the id is unknown. */
-function foreignRule(where: string, id: string): string | undefined {
+function otherCommandRuleMessage(where: string, id: string): string | undefined {
   const command = commandOfRule(id);
   if (command === 'check' && !checkRules.some((rule) => rule.id === id)) return undefined;
   return `\`${where}\`: this command does not report \`${id}\`; \`netsplit ${command}\` does.`;
 }
 
 /** Returns the error message for an unknown rule id. `where` is the argument that the user typed. */
-export function unknownRule(where: string, id: string, rules: readonly Rule[]): string {
+export function unknownRuleMessage(where: string, id: string, rules: readonly Rule[]): string {
   const meant = didYouMean(
     id,
     rules.map((rule) => rule.id),

@@ -3,7 +3,7 @@
 import type { Progress } from '../lint/lint-paths';
 import type { Host } from '../terminal/host';
 import { noStatusLine, type StatusLine } from '../terminal/status-line';
-import { describeFlags, type Flags, helpFlag, type Parsed } from './arguments';
+import { describeFlags, type Flags, helpFlag, type ParsedArguments } from './arguments';
 
 /** The flags shared by the commands that read a project. */
 export const projectFlags: Flags = {
@@ -36,7 +36,7 @@ export const sharedFlags = (formats: readonly string[], format: string, failOn =
 });
 
 /** The part of a help text between the usage and the examples. */
-export function flagsAndStatus(own: Flags, shared: Flags): string {
+export function flagsAndExitStatusHelp(own: Flags, shared: Flags): string {
   return `Flags:
 ${describeFlags(own)}
 
@@ -47,12 +47,12 @@ Exit status: 0 no findings at or above --fail-on; 1 findings; 2 could not run, o
 }
 
 /** Returns the host's status line, or a no-op if it has none or `--no-progress` is given. */
-export function statusLineOf(parsed: Parsed, host: Pick<Host, 'statusLine'>): StatusLine {
+export function statusLineOf(parsed: ParsedArguments, host: Pick<Host, 'statusLine'>): StatusLine {
   return (parsed.has('no-progress') ? undefined : host.statusLine) ?? noStatusLine;
 }
 
 /** Shows how many files are linted. */
-export function lintProgressOf(parsed: Parsed, host: Pick<Host, 'statusLine'>): Progress {
+export function lintProgressOf(parsed: ParsedArguments, host: Pick<Host, 'statusLine'>): Progress {
   const { show } = statusLineOf(parsed, host);
   return (done, total) => show(done === 0 ? 'Reading the project' : `File ${done} of ${total}`);
 }

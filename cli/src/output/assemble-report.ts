@@ -2,13 +2,13 @@
 
 import type { Severity } from '../../../core/lint/rule';
 import { rules } from '../../../core/rules/index';
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import { relativePath } from '../files/shown-paths';
 import { repositoryRoot } from '../git/repository-root';
 import type { LintRun } from '../lint/lint-targets';
 import type { Host } from '../terminal/host';
-import { type BaselineOf, type Compared, type Old, withoutKnown, writeBaseline } from './baseline';
-import type { Reporting } from './destinations';
+import { type BaseFindings, type BaselineComparison, type BaselineLookup, withoutKnownFindings, writeBaseline } from './baseline';
+import type { ReportOptions } from './destinations';
 import { type Coverage, type Findings, foldedByCause, type Note, type Report } from './report';
 import { readTool } from './tool-info';
 
@@ -16,25 +16,25 @@ import { readTool } from './tool-info';
  * Removes the findings that are in the baseline or at the base commit. With `--write-baseline`, saves all findings there instead of
  * reporting them.
  */
-export function compare(
+export function applyOrWriteBaseline(
   findings: Findings,
-  old: Old,
+  old: BaseFindings,
   shown: readonly string[],
-  options: Reporting,
-  baselineOf: BaselineOf,
+  options: ReportOptions,
+  baselineOf: BaselineLookup,
   host: Host,
-): Compared {
+): BaselineComparison {
   if (options.writeBaseline !== undefined) {
     const { written: known, kept } = writeBaseline(options.writeBaseline, host.cwd, findings, options.command);
-    const others = kept > 0 ? ` Kept ${counted(kept, 'finding')} of other commands.` : '';
-    host.note(`${counted(known, 'finding')} written to \`${options.writeBaseline}\`.${others}`);
+    const others = kept > 0 ? ` Kept ${countWithNoun(kept, 'finding')} of other commands.` : '';
+    host.note(`${countWithNoun(known, 'finding')} written to \`${options.writeBaseline}\`.${others}`);
     const results = findings.results.flatMap((result) => (result.suppressed.length > 0 ? [{ ...result, findings: [] }] : []));
     return { findings: { ...findings, results }, known, gone: new Map() };
   }
-  const compared = withoutKnown(findings, old, baselineOf, shown, host.cwd);
+  const compared = withoutKnownFindings(findings, old, baselineOf, shown, host.cwd);
   for (const [file, gone] of compared.gone) {
     host.note(
-      `${counted(gone, 'finding')} in the baseline no longer found. Update it with \`--write-baseline ${options.baseline ?? relativePath(host.cwd, file)}\`.`,
+      `${countWithNoun(gone, 'finding')} in the baseline no longer found. Update it with \`--write-baseline ${options.baseline ?? relativePath(host.cwd, file)}\`.`,
     );
   }
   return compared;
@@ -42,10 +42,10 @@ export function compare(
 
 export function reportOf(
   linted: Coverage & Pick<LintRun, 'files' | 'skipped'>,
-  compared: Compared,
+  compared: BaselineComparison,
   notes: readonly Note[],
   start: number,
-  options: Reporting,
+  options: ReportOptions,
   host: Host,
 ): Report {
   const { results, documents } = foldedByCause(compared.findings);

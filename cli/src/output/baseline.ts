@@ -16,21 +16,21 @@ import {
   parseBaseline,
 } from '../../../core/workspace/baseline';
 import type { Workspace } from '../../../core/workspace/workspace';
-import { readRegularFile, slashed } from '../../../host/disk';
+import { readRegularFile, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import { writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import { createFingerprints } from '../format/fingerprint';
-import { writing, writtenBy } from '../options/output-paths';
+import { outputNameByFlag, writeOrFail } from '../options/output-paths';
 import { commandOfRule, type RunKind, runKindOfRule, runKinds } from '../options/rule-commands';
-import type { Reporting } from './destinations';
+import type { ReportOptions } from './destinations';
 import { type Findings, findingsOf, severities } from './report';
 
 /** Returns the baseline that applies to a file, given its display path. */
-export type BaselineOf = (shown: string) => Baseline | undefined;
+export type BaselineLookup = (shown: string) => Baseline | undefined;
 
 /** The findings that remain after comparison with the baseline and the base commit. */
-export interface Compared {
+export interface BaselineComparison {
   readonly findings: Findings;
   /** The number of findings that the baseline hides. */
   readonly known: number;
@@ -43,9 +43,9 @@ export interface Compared {
  * then decides.
  */
 export function baselineOfFlags(
-  { baseline: given, ignoresBaseline }: Pick<Reporting, 'baseline' | 'ignoresBaseline'>,
+  { baseline: given, ignoresBaseline }: Pick<ReportOptions, 'baseline' | 'ignoresBaseline'>,
   cwd: string,
-): BaselineOf | undefined {
+): BaselineLookup | undefined {
   if (given === undefined) return ignoresBaseline ? () => undefined : undefined;
   const baseline = readBaseline(given, cwd);
   if ('problem' in baseline) throw failureOf(baseline, given);
@@ -53,10 +53,10 @@ export function baselineOfFlags(
 }
 
 /** Loads the baseline that each file's configuration names. Throws a `Failure` if one is missing or invalid. */
-export async function configuredBaselines(workspace: Workspace, paths: readonly string[], cwd: string): Promise<BaselineOf> {
+export async function configuredBaselines(workspace: Workspace, paths: readonly string[], cwd: string): Promise<BaselineLookup> {
   const byPath = new Map<string, Baseline>();
   for (const shown of paths) {
-    const { configuration } = await workspace.settingsOf(placeOf(shown, cwd));
+    const { configuration } = await workspace.settingsOf(absolutePathOf(shown, cwd));
     if (!configuration?.baseline) continue;
     const { baseline, file } = configuration;
     if ('problem' in baseline) throw failureOf(baseline, relativePath(cwd, baseline.file), relativePath(cwd, file));
@@ -66,15 +66,15 @@ export async function configuredBaselines(workspace: Workspace, paths: readonly 
 }
 
 function failureOf({ problem, reason }: BrokenBaseline, shown: string, configuration?: string): Failure {
-  const remedy = `\`--write-baseline ${shown}\` ${problem === 'is not valid' ? 'recreates' : 'creates'} it`;
-  if (configuration === undefined) return new Failure(`the baseline \`${shown}\` ${problem}: ${reason}. ${remedy}.`);
+  const advice = `\`--write-baseline ${shown}\` ${problem === 'is not valid' ? 'recreates' : 'creates'} it`;
+  if (configuration === undefined) return new Failure(`the baseline \`${shown}\` ${problem}: ${reason}. ${advice}.`);
   return new Failure(
-    `the baseline \`${shown}\` of \`${configuration}\` ${problem}: ${reason}. ${remedy}, and \`--no-baseline\` runs without it.`,
+    `the baseline \`${shown}\` of \`${configuration}\` ${problem}: ${reason}. ${advice}, and \`--no-baseline\` runs without it.`,
   );
 }
 
 function readBaseline(given: string, cwd: string): Baseline | BrokenBaseline {
-  const file = placeOf(given, cwd);
+  const file = absolutePathOf(given, cwd);
   const bytes = readRegularFile(file, limits.baseline.most);
   if ('kind' in bytes) return { file, problem: 'cannot be read', reason: bytes.reason };
   const decoded = decodeText(bytes);
@@ -91,21 +91,21 @@ export function writeBaseline(
   all: Findings,
   command: RunKind,
 ): { readonly written: number; readonly kept: number } {
-  const file = placeOf(given, cwd);
+  const file = absolutePathOf(given, cwd);
   const own = entriesOf(all, file, cwd);
   const before = readBaseline(given, cwd);
   const existing = 'entries' in before ? [...before.entries.values()] : [];
   // Grouped by command, so that the file does not depend on which one ran last.
   const findings = runKinds.flatMap((each) => (each === command ? own : existing.filter(({ rule }) => runKindOfRule(rule) === each)));
   const text = `${JSON.stringify({ version: 1, findings }, null, 2)}\n`;
-  writing(writtenBy['write-baseline'], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
+  writeOrFail(outputNameByFlag['write-baseline'], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
   return { written: own.length, kept: findings.length - own.length };
 }
 
 /** The severity of each finding at the base commit, by fingerprint. */
-export type Old = ReadonlyMap<string, Severity>;
+export type BaseFindings = ReadonlyMap<string, Severity>;
 
-export function oldFindings(all: Findings): Old {
+export function severitiesByFingerprint(all: Findings): BaseFindings {
   const fingerprintOf = createFingerprints(all);
   return new Map(findingsOf(all).map(({ path: shown, finding }) => [fingerprintOf(shown, finding), finding.severity]));
 }
@@ -114,15 +114,23 @@ export function oldFindings(all: Findings): Old {
  * Removes findings that are in the baseline, or that the base commit had at the same or a higher severity. `linted` has the display paths
  * of all linted files.
  */
-export function withoutKnown(all: Findings, old: Old, baselineOf: BaselineOf, linted: readonly string[], cwd: string): Compared {
+export function withoutKnownFindings(
+  all: Findings,
+  old: BaseFindings,
+  baselineOf: BaselineLookup,
+  linted: readonly string[],
+  cwd: string,
+): BaselineComparison {
   const fingerprintOf = createFingerprints(all);
-  const formerPlacesOf = onceFor(({ file, entries }: Baseline) => formerPlacesIn(entries, all, (shown) => named(shown, file, cwd)));
+  const formerPlacesOf = onceFor(({ file, entries }: Baseline) =>
+    createFormerPlaceMatcher(entries, all, (shown) => pathInBaseline(shown, file, cwd)),
+  );
   const found = new Set<BaselineEntry>();
   let known = 0;
   const results = all.results.flatMap((result) => {
     const baseline = baselineOf(result.path);
     const text = all.documents.get(result.path)?.text ?? '';
-    const matches = baseline && matchBaseline(baseline, placeOf(result.path, cwd), text, result.findings);
+    const matches = baseline && matchBaseline(baseline, absolutePathOf(result.path, cwd), text, result.findings);
     for (const entry of matches?.values() ?? []) found.add(entry);
     const findings = result.findings.filter((finding) => {
       const before = old.size > 0 ? old.get(fingerprintOf(result.path, finding)) : undefined;
@@ -132,15 +140,20 @@ export function withoutKnown(all: Findings, old: Old, baselineOf: BaselineOf, li
     });
     return findings.length + result.suppressed.length === 0 ? [] : [{ ...result, findings }];
   });
-  return { findings: { results, documents: all.documents }, known, gone: countGone(found, baselineOf, linted, cwd) };
+  return { findings: { results, documents: all.documents }, known, gone: countStaleEntries(found, baselineOf, linted, cwd) };
 }
 
-function countGone(found: ReadonlySet<BaselineEntry>, baselineOf: BaselineOf, linted: readonly string[], cwd: string): Compared['gone'] {
+function countStaleEntries(
+  found: ReadonlySet<BaselineEntry>,
+  baselineOf: BaselineLookup,
+  linted: readonly string[],
+  cwd: string,
+): BaselineComparison['gone'] {
   const gone = new Map<string, number>();
   for (const [baseline, paths] of groupBy(linted, baselineOf)) {
     if (!baseline) continue;
     const { file, entries } = baseline;
-    const looked = new Set(paths.map((shown) => named(shown, file, cwd)));
+    const looked = new Set(paths.map((shown) => pathInBaseline(shown, file, cwd)));
     for (const entry of entries.values())
       if (looked.has(entry.path) && !found.has(entry) && commandOfRule(entry.rule) === 'check') gone.set(file, (gone.get(file) ?? 0) + 1);
   }
@@ -151,7 +164,11 @@ function countGone(found: ReadonlySet<BaselineEntry>, baselineOf: BaselineOf, li
  * Returns a test for whether the baseline has a finding under all its `formerPlaces`. A fingerprint depends on the identical code before
  * it, so each place is fingerprinted once, in source order, as in the original report.
  */
-function formerPlacesIn(baseline: Baseline['entries'], all: Findings, name: (shown: string) => string): (finding: LintFinding) => boolean {
+function createFormerPlaceMatcher(
+  baseline: Baseline['entries'],
+  all: Findings,
+  name: (shown: string) => string,
+): (finding: LintFinding) => boolean {
   const placesOf = (finding: LintFinding) =>
     (finding.formerPlaces ?? []).map(({ path: shown, range }) => ({
       key: [finding.rule.id, shown, range.start].join('\0'),
@@ -167,7 +184,7 @@ function formerPlacesIn(baseline: Baseline['entries'], all: Findings, name: (sho
 }
 
 function entriesOf(all: Findings, file: string, cwd: string): readonly BaselineEntry[] {
-  const name = (shown: string): string => named(shown, file, cwd);
+  const name = (shown: string): string => pathInBaseline(shown, file, cwd);
   const fingerprintOf = createFingerprints(all, name);
   return all.results.flatMap(({ path: shown, findings }) =>
     findings.map((finding) => ({
@@ -179,6 +196,6 @@ function entriesOf(all: Findings, file: string, cwd: string): readonly BaselineE
   );
 }
 
-const placeOf = (shown: string, cwd: string): string => slashed(path.resolve(cwd, shown));
+const absolutePathOf = (shown: string, cwd: string): string => withForwardSlashes(path.resolve(cwd, shown));
 
-const named = (shown: string, file: string, cwd: string): string => entryPathOf(file, placeOf(shown, cwd));
+const pathInBaseline = (shown: string, file: string, cwd: string): string => entryPathOf(file, absolutePathOf(shown, cwd));

@@ -1,7 +1,7 @@
 /** Builds the `netsplit decide` command for a finding: the equivalent of the editor's *Design this…* action. */
 import { designKindOf } from '../../../core/workspace/design';
 import type { KindId } from '../../../design/decide/ids';
-import { quoted } from '../terminal/text';
+import { shellQuote } from '../terminal/text';
 import type { ReportedFinding } from './report';
 
 export interface DesignCommand {
@@ -19,6 +19,6 @@ export function designCommandOf(finding: ReportedFinding): DesignCommand | undef
   const { name, project = '.' } = finding.designSubject ?? {};
   const flags = { kind, ...(name && { name }), ...(project !== '.' && { project }) };
   // A value that begins with a dash would be read as the next flag.
-  const words = Object.entries(flags).map(([flag, value]) => `--${flag}${value.startsWith('-') ? '=' : ' '}${quoted(value)}`);
+  const words = Object.entries(flags).map(([flag, value]) => `--${flag}${value.startsWith('-') ? '=' : ' '}${shellQuote(value)}`);
   return { ...flags, command: `netsplit decide ${words.join(' ')}` };
 }

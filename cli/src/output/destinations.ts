@@ -5,13 +5,13 @@ import type { Severity } from '../../../core/lint/rule';
 import { Failure } from '../failure';
 import { writeFile } from '../files/atomic-write';
 import { type FormatName, formatNames } from '../format/formats';
-import { asFormat, choiceOf, type Parsed, refuseTogether } from '../options/arguments';
-import { checkOutputFiles, writing, writtenBy } from '../options/output-paths';
+import { asFormat, choiceOf, type ParsedArguments, rejectConflictingFlags } from '../options/arguments';
+import { checkOutputFiles, outputNameByFlag, writeOrFail } from '../options/output-paths';
 import type { ReportingCommand, RunKind } from '../options/rule-commands';
 import type { Host } from '../terminal/host';
 import { severities } from './report';
 
-export interface Reporting {
+export interface ReportOptions {
   readonly command: RunKind;
   readonly outputs: readonly { readonly format: FormatName; readonly path: string }[];
   readonly listsSuppressed: boolean;
@@ -23,8 +23,13 @@ export interface Reporting {
 }
 
 /** `failOn` is the default of `--fail-on`. */
-export function readReporting(parsed: Parsed, host: Host, command: ReportingCommand, failOn: Severity = 'warning'): Reporting {
-  refuseTogether(parsed, 'baseline', ['write-baseline', 'no-baseline']);
+export function readReportOptions(
+  parsed: ParsedArguments,
+  host: Host,
+  command: ReportingCommand,
+  failOn: Severity = 'warning',
+): ReportOptions {
+  rejectConflictingFlags(parsed, 'baseline', ['write-baseline', 'no-baseline']);
   const outputs = parsed.values('output-file').map((value) => {
     const colon = value.indexOf(':');
     if (colon < 1 || colon === value.length - 1)
@@ -46,7 +51,7 @@ export function readReporting(parsed: Parsed, host: Host, command: ReportingComm
 }
 
 /** Writes the files of `--output-file`. */
-export function writeOutputs(options: Reporting, host: Host, textOf: (format: FormatName) => string): void {
+export function writeOutputs(options: ReportOptions, host: Host, textOf: (format: FormatName) => string): void {
   for (const { format, path: file } of options.outputs)
-    writing(writtenBy['output-file'], file, host.cwd, () => writeFile(file, textOf(format), 'anything', host.cwd));
+    writeOrFail(outputNameByFlag['output-file'], file, host.cwd, () => writeFile(file, textOf(format), 'anything', host.cwd));
 }

@@ -1,25 +1,25 @@
 /** Reports the findings of `doctor`, `race` and `drill` as `check` reports its own. */
 import path from 'node:path';
-import type { Asked } from '../../../core/lint/configuration';
+import type { UserSettings } from '../../../core/lint/configuration';
 import type { Severity } from '../../../core/lint/rule';
 import { Failure } from '../failure';
 import { type FormatName, formats } from '../format/formats';
 import { targetOf } from '../lint/find-targets';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
-import type { Parsed } from '../options/arguments';
+import type { ParsedArguments } from '../options/arguments';
 import type { ReportingCommand } from '../options/rule-commands';
 import { parseLevels } from '../options/rule-levels';
 import type { ExitStatus, Host } from '../terminal/host';
-import { type Colours, coloursFor, plain } from '../terminal/text';
-import { compare, reportOf } from './assemble-report';
-import { type BaselineOf, baselineOfFlags, configuredBaselines } from './baseline';
-import { readReporting, writeOutputs } from './destinations';
+import { type Colours, coloursFor, noColours } from '../terminal/text';
+import { applyOrWriteBaseline, reportOf } from './assemble-report';
+import { type BaselineLookup, baselineOfFlags, configuredBaselines } from './baseline';
+import { readReportOptions, writeOutputs } from './destinations';
 import { statusOf } from './exit-status';
 import type { Findings, Note, Report, ReportedRule, Summary } from './report';
 
 export interface Outcome {
   readonly findings: Findings;
-  readonly baselineOf: BaselineOf;
+  readonly baselineOf: BaselineLookup;
   /** Reasons that the run cannot count as a pass, even without findings. */
   readonly problems?: readonly Note[];
   /** Whether `pretty` and `remarks` already include the problems, so that they are not repeated on stderr. */
@@ -39,9 +39,9 @@ export interface Outcome {
 }
 
 export interface Reporter {
-  readonly asked: Asked;
+  readonly asked: UserSettings;
   /** Returns the baseline lookup for these files, from the flags or else from each file's configuration. */
-  baselinesOf(opened: RunWorkspace | undefined, paths: readonly string[]): Promise<BaselineOf>;
+  baselinesOf(opened: RunWorkspace | undefined, paths: readonly string[]): Promise<BaselineLookup>;
   /** The report of these findings, without a conclusion. It writes nothing, unless there is `--write-baseline`. */
   preview(outcome: Pick<Outcome, 'findings' | 'baselineOf' | 'fold' | 'problems'>): Report;
   /** Writes the report to each `--output-file`, and to stdout in `format` unless that is undefined. */
@@ -50,18 +50,18 @@ export interface Reporter {
 
 /** Checks the flags before the run. `rules` are those that the command reports, and `failOn` is the default of `--fail-on`. */
 export function openReporter(
-  parsed: Parsed,
+  parsed: ParsedArguments,
   host: Host,
   command: ReportingCommand,
   rules: readonly ReportedRule[],
   failOn?: Severity,
 ): Reporter {
   const start = performance.now();
-  const reporting = readReporting(parsed, host, command, failOn);
+  const reporting = readReportOptions(parsed, host, command, failOn);
   const givenBaseline = baselineOfFlags(reporting, host.cwd);
   const preview: Reporter['preview'] = ({ findings, baselineOf, fold = (all) => all, problems = [] }) => {
     // Pass no linted files: a run sees only its own scenarios or logs, so it cannot conclude that a baseline entry is stale.
-    const compared = compare(findings, new Map(), [], reporting, baselineOf, host);
+    const compared = applyOrWriteBaseline(findings, new Map(), [], reporting, baselineOf, host);
     const counts = { files: findings.results.length, skipped: 0, incomplete: 0, templates: 0, nothingToCheck: 0 };
     return { ...reportOf(counts, { ...compared, findings: fold(compared.findings) }, problems, start, reporting, host), rules };
   };
@@ -83,7 +83,7 @@ export function openReporter(
         host.note(position ? `${file}:${position.line}: ${message}` : message);
       if (format !== undefined) host.stdout.write(textOf(format, coloursFor(host.stdout, host.env)));
       if (format !== undefined && format !== 'pretty') host.note([report.conclusion, ...remarks(report)].join('\n'));
-      writeOutputs(reporting, host, (name) => textOf(name, plain) + (name === 'pretty' && next ? `${next(report)}\n` : ''));
+      writeOutputs(reporting, host, (name) => textOf(name, noColours) + (name === 'pretty' && next ? `${next(report)}\n` : ''));
       // A failing finding gives status 1, even if other parts of the run could not finish.
       return { report, status: statusOf({ ...report, notes: [] }, reporting.failOn) || (problems.length > 0 ? 2 : 0) };
     },
@@ -91,7 +91,7 @@ export function openReporter(
 }
 
 /** Opens a directory's workspace, honouring `--config`. Throws a `Failure` if the configuration is invalid. */
-export async function openConfigured(parsed: Parsed, directory: string, cwd: string): Promise<RunWorkspace> {
+export async function openConfigured(parsed: ParsedArguments, directory: string, cwd: string): Promise<RunWorkspace> {
   const opened = await openWorkspace(cwd, [directory], { configuration: parsed.value('config') });
   const manifest = { file: path.resolve(cwd, directory, 'mix.exs'), shown: 'mix.exs', named: true };
   await targetOf(manifest, opened.workspace, { levels: new Map() }, cwd);

@@ -1,18 +1,18 @@
 /** The report model that all output formats read. */
 import { resolve } from 'node:path';
-import { folded, placesOf } from '../../../core/lint/causes';
+import { mergeByCause, mergedFindingsOf } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule, Severity } from '../../../core/lint/rule';
-import type { Offer } from '../../../core/lint/suggestion';
+import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { lineStarts, type Position, positionAt, type Range } from '../../../core/text/positions';
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { DesignSubject } from '../../../core/workspace/design';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { relativePath } from '../files/shown-paths';
 
 export interface ReportedFinding extends LintFinding {
   /** The finding's suggestions, formatted and with a path on each edit. Filled in only if the report shows them. */
-  readonly offers?: readonly Offer[];
+  readonly preparedSuggestions?: readonly PreparedSuggestion[];
   /**
    * The component to open in the design wizard, if the finding has a use case there. After `createResultCollector`, its `project` is
    * relative to the working directory.
@@ -31,14 +31,14 @@ export interface ReportedRule extends Rule {
 export const pagePathOf = ({ id, page }: ReportedRule): string => `docs/${page?.file ?? `rules/${id}.md`}`;
 
 /** A finding that a comment turned off. */
-export type Suppressed = LintFinding & { readonly reason?: string };
+export type SuppressedFinding = LintFinding & { readonly reason?: string };
 
 /** The findings of one file, in the order of its text. The paths of related places are relative to the working directory, as `path` is. */
 export interface FileResult {
   /** Relative to the working directory, with `/`. */
   readonly path: string;
   readonly findings: readonly LintFinding[];
-  readonly suppressed: readonly Suppressed[];
+  readonly suppressed: readonly SuppressedFinding[];
 }
 
 export interface Summary extends Coverage {
@@ -85,7 +85,7 @@ export interface Report {
   /** The text of every file that has a finding or a related location, by path. */
   readonly documents: ReadonlyMap<string, Document>;
   readonly rules: readonly ReportedRule[];
-  readonly tool: Tool;
+  readonly tool: ToolInfo;
   /** The working directory, absolute. */
   readonly cwd: string;
   /** The root of its repository, absolute. */
@@ -99,7 +99,7 @@ export interface Report {
 }
 
 /** Metadata about this installation of Netsplit. */
-export interface Tool {
+export interface ToolInfo {
   readonly version: string;
   readonly homepage?: string;
   /** URL of a rule's page, as shipped beside the program. */
@@ -151,20 +151,22 @@ export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly
 }
 
 export function foldedByCause({ results, documents }: Findings): Findings {
-  return { results: results.map((result) => ({ ...result, findings: folded(result.findings) })), documents };
+  return { results: results.map((result) => ({ ...result, findings: mergeByCause(result.findings) })), documents };
 }
 
-export const suggestionsOf = ({ offers = [] }: ReportedFinding): readonly Offer[] => offers;
+export const suggestionsOf = ({ preparedSuggestions = [] }: ReportedFinding): readonly PreparedSuggestion[] => preparedSuggestions;
 
 /** The summary as a sentence: `2 errors, 1 warning in 10 files.` */
 export function describeSummary({ summary, conclusion }: Report): string {
-  return conclusion ?? describeFindings(summary, ` in ${counted(summary.files, 'file')}`);
+  return conclusion ?? describeFindings(summary, ` in ${countWithNoun(summary.files, 'file')}`);
 }
 
 /** Formats the counts as `1 error, 2 warnings (1 suppressed).` */
 export function describeFindings(summary: Summary, where = ''): string {
   const kinds = severities.filter((severity) => summary[severity] > 0);
-  const found = kinds.map((severity) => (severity === 'info' ? `${summary.info} info` : counted(summary[severity], severity))).join(', ');
+  const found = kinds
+    .map((severity) => (severity === 'info' ? `${summary.info} info` : countWithNoun(summary[severity], severity)))
+    .join(', ');
   const extras = [
     ...(summary.suppressed > 0 ? [`${summary.suppressed} suppressed`] : []),
     ...(summary.inBaseline > 0 ? [`${summary.inBaseline} in the baseline`] : []),
@@ -182,9 +184,9 @@ export function describeCoverage({
 }: Coverage & Pick<Summary, 'skipped'>): readonly string[] {
   return [
     ...(nothingToCheck > 0 ? [`${nothingToCheck} of them had nothing to check`] : []),
-    ...(incomplete > 0 ? [`${counted(incomplete, 'file')} not fully checked`] : []),
-    ...(skipped > 0 ? [`${counted(skipped, 'file')} not linted`] : []),
-    ...(templates > 0 ? [`${counted(templates, 'template')} not counted`] : []),
+    ...(incomplete > 0 ? [`${countWithNoun(incomplete, 'file')} not fully checked`] : []),
+    ...(skipped > 0 ? [`${countWithNoun(skipped, 'file')} not linted`] : []),
+    ...(templates > 0 ? [`${countWithNoun(templates, 'template')} not counted`] : []),
   ];
 }
 
@@ -195,7 +197,7 @@ export function describeNote({ path, position, message }: Note): string {
 
 /** Describes how many findings have a fix or a suggestion. Returns undefined if none has. */
 export function describeFixes(report: Report): string | undefined {
-  const places = findingsOf(report).flatMap(({ finding }) => placesOf(finding));
+  const places = findingsOf(report).flatMap(({ finding }) => mergedFindingsOf(finding));
   const safeties = places.map(safetyOf);
   const safe = safeties.filter((safety) => safety === 'safe').length;
   const unsafe = safeties.filter((safety) => safety === 'unsafe').length;
@@ -204,7 +206,7 @@ export function describeFixes(report: Report): string | undefined {
     ...(unsafe > 0 ? [`\`--fix --unsafe-fixes\` ${safe > 0 ? `${unsafe} more` : `fixes ${unsafe}`}, which need review`] : []),
   ];
   const suggested = findingsOf(report).filter(({ finding }) =>
-    placesOf(finding).some((one) => !one.fix && suggestionsOf(one).length > 0),
+    mergedFindingsOf(finding).some((one) => !one.fix && suggestionsOf(one).length > 0),
   ).length;
   const sentences = [
     ...(parts.length > 0 ? [`${parts.join('; ')}.`] : []),

@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { pagePathOf, type Tool } from './report';
+import { pagePathOf, type ToolInfo } from './report';
 
 /** `bundles` is the directory of the running bundle; `package.json` is in its parent. */
-export function readTool(bundles: string): Tool {
+export function readTool(bundles: string): ToolInfo {
   const { version, homepage }: { version: string; homepage?: string } = JSON.parse(
     readFileSync(path.join(bundles, '..', 'package.json'), 'utf8'),
   );
-  const pageOf: Tool['pageOf'] = (rule) => pathToFileURL(path.join(bundles, '..', pagePathOf(rule))).href;
+  const pageOf: ToolInfo['pageOf'] = (rule) => pathToFileURL(path.join(bundles, '..', pagePathOf(rule))).href;
   return { version, ...(homepage !== undefined && { homepage }), pageOf };
 }

@@ -4,7 +4,7 @@ import { accessSync, constants, lstatSync, mkdirSync, readdirSync, readFileSync,
 import path from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
 import zlib from 'node:zlib';
-import { folderOf } from '../cache/user-folder';
+import { userCacheFolder } from '../cache/user-folder';
 
 export interface BytecodeEntry {
   read(): Buffer | undefined;
@@ -22,30 +22,30 @@ const checksumLength = 8;
 
 /** The entry for this source and this V8, or undefined if the user has no home directory. */
 export function openBytecodeEntry(source: Buffer): BytecodeEntry | undefined {
-  const folder = attempt(bytecodeFolder);
+  const folder = tryOrUndefined(bytecodeFolder);
   if (folder === undefined) return undefined;
   // The key hashes the source, because V8 checks only its length. The tag covers V8's version and flags, and the CPU's features.
   const runtime = `${process.version} ${process.platform} ${process.arch} ${cachedDataVersionTag()}`;
   const file = path.join(folder, `${createHash('sha1').update(runtime).update(source).digest('hex')}.bytecode`);
   return {
-    read: () => attempt(() => readEntry(file)),
-    isWritable: () => attempt(() => prepareFolder(folder)) ?? false,
+    read: () => tryOrUndefined(() => readEntry(file)),
+    isWritable: () => tryOrUndefined(() => prepareFolder(folder)) ?? false,
     write(bytecode) {
       const temporary = `${file}.${randomUUID()}`;
-      attempt(() => {
+      tryOrUndefined(() => {
         writeFileSync(temporary, Buffer.concat([Buffer.from(checksumOf(bytecode)), bytecode]), { flag: 'wx', mode: 0o600 });
         renameSync(temporary, file);
       });
-      attempt(() => rmSync(temporary, { force: true }));
-      attempt(() => removeOldEntries(folder));
+      tryOrUndefined(() => rmSync(temporary, { force: true }));
+      tryOrUndefined(() => removeOldEntries(folder));
     },
-    remove: () => attempt(() => rmSync(file)),
+    remove: () => tryOrUndefined(() => rmSync(file)),
   };
 }
 
 function bytecodeFolder(): string {
   const chosen = process.env.NETSPLIT_BYTECODE_DIR;
-  return chosen && path.isAbsolute(chosen) ? chosen : path.join(folderOf(process.env), 'bytecode');
+  return chosen && path.isAbsolute(chosen) ? chosen : path.join(userCacheFolder(process.env), 'bytecode');
 }
 
 function prepareFolder(folder: string): true {
@@ -77,7 +77,7 @@ function removeOldEntries(folder: string): void {
   for (const { file } of newestFirst.slice(maxEntries)) rmSync(file, { force: true });
 }
 
-function attempt<T>(action: () => T): T | undefined {
+function tryOrUndefined<T>(action: () => T): T | undefined {
   try {
     return action();
   } catch {

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { relayDescriptors } from './relayed-input';
 
-const flag = '--disable-wasm-trap-handler';
-const marker = 'NETSPLIT_RESTARTED';
+const noTrapHandlerFlag = '--disable-wasm-trap-handler';
+const restartedEnvVar = 'NETSPLIT_RESTARTED';
 
 /** Returns the `ulimit -v` limit in bytes, or undefined if there is none. Only Linux enforces it. */
 function addressLimit(): number | undefined {
@@ -20,27 +20,27 @@ function addressLimit(): number | undefined {
  * the other.
  */
 export function restartUnderLimit(): boolean {
-  if (process.env[marker]) {
-    delete process.env[marker];
+  if (process.env[restartedEnvVar]) {
+    delete process.env[restartedEnvVar];
     // Exit when the parent disconnects, unless the lab also listens: it then shuts down cleanly by itself.
     process.once('disconnect', () => process.listenerCount('disconnect') === 0 && process.kill(process.pid, 'SIGTERM'));
     process.channel?.unref();
     return false;
   }
-  if (addressLimit() === undefined || !process.allowedNodeEnvironmentFlags.has(flag)) return false;
+  if (addressLimit() === undefined || !process.allowedNodeEnvironmentFlags.has(noTrapHandlerFlag)) return false;
   // `--node-ipc` rules out a restart, because the IPC channel to the editor cannot be passed to a child.
-  if (process.execArgv.includes(flag) || process.argv.includes('--node-ipc')) return false;
+  if (process.execArgv.includes(noTrapHandlerFlag) || process.argv.includes('--node-ipc')) return false;
 
   const { spawn }: typeof import('node:child_process') = require('node:child_process');
-  const child = spawn(process.execPath, [flag, ...process.execArgv, ...process.argv.slice(1)], {
+  const child = spawn(process.execPath, [noTrapHandlerFlag, ...process.execArgv, ...process.argv.slice(1)], {
     stdio: ['inherit', 'inherit', 'inherit', ...relayDescriptors(), 'ipc'],
-    env: { ...process.env, [marker]: '1' },
+    env: { ...process.env, [restartedEnvVar]: '1' },
   });
   // Disconnect instead of forwarding the signal: Ctrl-C reaches both processes, so the child would get it twice.
   const stop = () => (child.connected ? child.disconnect() : child.kill());
   process.on('SIGINT', stop).on('SIGTERM', stop).once('disconnect', stop);
   child.once('error', (error) => {
-    process.stderr.write(`netsplit: ${tooLittleMemory(error) ?? error.message}\n`);
+    process.stderr.write(`netsplit: ${memoryLimitMessage(error) ?? error.message}\n`);
     process.exit(2);
   });
   child.once('exit', (status, signal) => {
@@ -51,10 +51,10 @@ export function restartUnderLimit(): boolean {
 }
 
 /** Returns an explanation if `ulimit -v` caused the error, otherwise undefined. */
-export function tooLittleMemory(error: unknown): string | undefined {
+export function memoryLimitMessage(error: unknown): string | undefined {
   if (!/WebAssembly.*(?:allocate|[Oo]ut of memory)|ENOMEM/.test(String(error))) return undefined;
   const limit = addressLimit();
   if (limit === undefined) return undefined;
-  const remedy = process.allowedNodeEnvironmentFlags.has(flag) ? '' : ', or use Node 20.15 or later';
-  return `the limit on virtual memory (\`ulimit -v\`, ${(limit / 2 ** 30).toFixed(1)} GB) leaves no room for WebAssembly: lift it with \`ulimit -v unlimited\`${remedy}.`;
+  const advice = process.allowedNodeEnvironmentFlags.has(noTrapHandlerFlag) ? '' : ', or use Node 20.15 or later';
+  return `the limit on virtual memory (\`ulimit -v\`, ${(limit / 2 ** 30).toFixed(1)} GB) leaves no room for WebAssembly: lift it with \`ulimit -v unlimited\`${advice}.`;
 }

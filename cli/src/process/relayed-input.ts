@@ -5,17 +5,17 @@
 import { writeSync } from 'node:fs';
 import { Readable } from 'node:stream';
 
-const marker = 'NETSPLIT_RELAYED_INPUT';
-const [replies, requests] = [3, 4];
+const relayEnvVar = 'NETSPLIT_RELAYED_INPUT';
+const [replyDescriptor, requestDescriptor] = [3, 4];
 const headerSize = 4;
 
 /** Returns the relay's file descriptors, which a restarted process must inherit after the standard streams. */
-export const relayDescriptors = (): readonly number[] => (process.env[marker] ? [replies, requests] : []);
+export const relayDescriptors = (): readonly number[] => (process.env[relayEnvVar] ? [replyDescriptor, requestDescriptor] : []);
 
 /** Replaces `process.stdin` with the relay, if the Mix task has set one up. */
 export function useRelayedInput(): void {
-  if (!process.env[marker]) return;
-  delete process.env[marker];
+  if (!process.env[relayEnvVar]) return;
+  delete process.env[relayEnvVar];
   const { isatty }: typeof import('node:tty') = require('node:tty');
   const input = openRelay();
   if (isatty(0)) {
@@ -28,7 +28,7 @@ export function useRelayedInput(): void {
 /** Opens the relayed stream. Like the real stdin, it keeps the process alive only while it is being read. */
 function openRelay(): Readable {
   const { Socket }: typeof import('node:net') = require('node:net');
-  const socket = new Socket({ fd: replies, readable: true, writable: false }).unref();
+  const socket = new Socket({ fd: replyDescriptor, readable: true, writable: false }).unref();
   let isPaused = false;
   let isWaiting = false;
   const hold = () => (isWaiting && !isPaused ? socket.ref() : socket.unref());
@@ -36,7 +36,7 @@ function openRelay(): Readable {
     read() {
       isWaiting = true;
       hold();
-      writeSync(requests, Buffer.from([0, 0, 0, 1, 0]));
+      writeSync(requestDescriptor, Buffer.from([0, 0, 0, 1, 0]));
     },
   });
   for (const event of ['pause', 'resume', 'close'])

@@ -3,7 +3,7 @@ import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../terminal/host';
 import { openStatusLine } from '../terminal/status-line';
 import { noteText } from '../terminal/text';
-import { tooLittleMemory } from './memory-limit';
+import { memoryLimitMessage } from './memory-limit';
 
 async function readInput(most: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
@@ -46,7 +46,7 @@ export function runAsProcess(run: (args: readonly string[], host: Host) => Promi
       host.note(
         error instanceof Failure
           ? error.message
-          : (tooLittleMemory(error) ?? `internal error: ${error instanceof Error ? (error.stack ?? error.message) : error}`),
+          : (memoryLimitMessage(error) ?? `internal error: ${error instanceof Error ? (error.stack ?? error.message) : error}`),
       );
       process.exitCode = 2;
     },

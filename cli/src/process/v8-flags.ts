@@ -4,10 +4,10 @@
  */
 import { setFlagsFromString } from 'node:v8';
 
-const node = Number.parseInt(process.versions.node, 10);
+const nodeMajorVersion = Number.parseInt(process.versions.node, 10);
 
 export function tuneForCommands(): void {
-  if (node > 24) return;
+  if (nodeMajorVersion > 24) return;
   // Optimise WebAssembly only in long runs: the grammar's largest functions take longer to optimise than a whole small run, and the process
   // would wait for that at exit. Each call uses up to its function's length of this budget.
   setFlagsFromString('--wasm-tiering-budget=500000000');
@@ -20,10 +20,10 @@ export function tuneForCommands(): void {
  * than the check itself.
  */
 export function tuneForCheck(): void {
-  if (node > 24) return;
+  if (nodeMajorVersion > 24) return;
   tuneForCommands();
   setFlagsFromString('--no-turbo-inlining');
   // Collect less often: most surviving objects are IR that lives until exit, so a full garbage collection frees little.
   setFlagsFromString('--heap-growing-percent=100');
-  setFlagsFromString(node < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000');
+  setFlagsFromString(nodeMajorVersion < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000');
 }

@@ -1,22 +1,22 @@
 /** Builds the candidate edits that `race --fix` tries for a finding, from the lab's evidence and the project's source. */
 
 import { diffLines } from 'diff';
-import type { Cures } from '../../../core/cures/candidate';
-import { candidatesOf } from '../../../core/cures/cures';
-import { remedyInCaller, remedyOf } from '../../../core/cures/remedy';
-import { suggestedAt } from '../../../core/cures/suggested';
 import type { Refusal } from '../../../core/lint/gate/change';
 import { isElixir } from '../../../core/project/manifests';
 import type { ProjectFacts } from '../../../core/project/project';
+import { adviceForCaller, raceAdviceOf } from '../../../core/race-fixes/advice';
+import type { CandidatesAndAdvice } from '../../../core/race-fixes/candidate';
+import { candidatesOf } from '../../../core/race-fixes/candidates';
+import { lintCandidatesAt } from '../../../core/race-fixes/suggested';
 import { rules } from '../../../core/rules/index';
 import { createLinter } from '../../../core/workspace/linting';
 import { pathWithin, placeIn } from '../../../core/workspace/places';
-import { offeringAt } from '../../../core/workspace/suggestions';
-import { disk, slashed } from '../../../host/disk';
+import { suggestionFormattingAt } from '../../../core/workspace/suggestions';
+import { disk, withForwardSlashes } from '../../../host/disk';
 import type { RaceFailure } from '../../../lab/race/result';
 import { openWorkspace } from '../lint/open-workspace';
 
-const mostSuggested = 2;
+const maxLintCandidates = 2;
 
 /**
  * Returns the candidate edits and the advice for one finding, whose `failures` are sorted worst first. Writes nothing.
@@ -28,13 +28,13 @@ export async function candidatesFor(
   edited: ReadonlyMap<string, string> = new Map(),
   onRefusal?: (refusal: Refusal) => void,
   areSeenEdited = false,
-): Promise<Cures> {
+): Promise<CandidatesAndAdvice> {
   const evidence = failures.flatMap((failure) => failure.evidence ?? []);
-  const none = { candidates: [], remedy: remedyOf(evidence[0]) };
+  const none = { candidates: [], remedy: raceAdviceOf(evidence[0]) };
   const [first] = failures;
   if (!first) return none;
   const frames = evidence.flatMap(({ calls }) => calls).flatMap(({ steps }) => steps.flatMap(({ stack }) => stack));
-  const opened = await openEdited(
+  const opened = await openEditedProject(
     root,
     edited,
     areSeenEdited,
@@ -46,10 +46,10 @@ export async function candidatesFor(
   const lines = [first.place, first.write, ...first.steps.map(({ place }) => place)].flatMap((place) =>
     place?.path === context.path ? scene.lineNow(place.path, place.line) : [],
   );
-  const suggested = suggestedAt(linted, lines, context).slice(0, mostSuggested);
+  const suggested = lintCandidatesAt(linted, lines, context).slice(0, maxLintCandidates);
   try {
-    const remedy = remedyInCaller(scene, evidence);
-    if (remedy) return { candidates: [], remedy };
+    const advice = adviceForCaller(scene, evidence);
+    if (advice) return { candidates: [], remedy: advice };
     return { ...none, candidates: [...candidatesOf(scene, evidence, context, onRefusal), ...suggested] };
   } catch (error) {
     // A bug in building one edit must not discard the report of a long run.
@@ -61,28 +61,28 @@ export async function candidatesFor(
  * Opens the project with the `edited` texts in place of the saved ones, and returns a function that lints one of its files. `compiled` has
  * paths as the compiler saw them, which may be symbolic links.
  */
-export async function openEdited(
+export async function openEditedProject(
   root: string,
   edited: ReadonlyMap<string, string>,
   areSeenEdited = false,
   compiled: readonly string[] = [],
 ) {
-  const folder = slashed(root);
+  const folder = withForwardSlashes(root);
   const { workspace } = await openWorkspace(root, []);
   const saved = await workspace.projects.factsOf(folder);
   if (!saved) return undefined;
-  const linked = movedToLinks(folder, saved, [...compiled, ...edited.keys()]);
+  const linked = symlinkOverrides(folder, saved, [...compiled, ...edited.keys()]);
   const texts = new Map([...linked, ...edited]);
   const project = texts.size > 0 ? saved.supposing(texts) : saved;
   const textOf = (path: string) => texts.get(path) ?? saved.textOf(path);
   const lint = async (file: string) => {
     const settings = await workspace.settingsOf(placeIn(folder, file));
     const linted = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', project);
-    const context = { ...(await offeringAt(settings, workspace)), ...linted.gate, path: settings.path, textOf, isElixir };
+    const context = { ...(await suggestionFormattingAt(settings, workspace)), ...linted.gate, path: settings.path, textOf, isElixir };
     return { linted, context };
   };
   const moves = new Map(
-    [...(areSeenEdited ? [] : edited)].map(([path, text]) => [path, linesAfter(linked.get(path) ?? saved.textOf(path) ?? '', text)]),
+    [...(areSeenEdited ? [] : edited)].map(([path, text]) => [path, mapLineNumbers(linked.get(path) ?? saved.textOf(path) ?? '', text)]),
   );
   const scene = {
     project,
@@ -97,7 +97,7 @@ export async function openEdited(
  * Returns text overrides that move each symlinked file to its link's path. The compiler knows such a file by the link, but the workspace by
  * its target.
  */
-function movedToLinks(folder: string, saved: ProjectFacts, paths: readonly string[]): ReadonlyMap<string, string> {
+function symlinkOverrides(folder: string, saved: ProjectFacts, paths: readonly string[]): ReadonlyMap<string, string> {
   const texts = new Map<string, string>();
   for (const path of new Set(paths)) {
     const real = disk.stat(placeIn(folder, path))?.real;
@@ -113,7 +113,7 @@ function movedToLinks(folder: string, saved: ProjectFacts, paths: readonly strin
 /**
  * Maps each line of `before` to its number in `after`. A changed or moved line maps to the next line that contains its first function call.
  */
-function linesAfter(before: string, after: string): readonly number[] {
+function mapLineNumbers(before: string, after: string): readonly number[] {
   const now = after.split('\n');
   const numbers: number[] = [];
   let next = 1;

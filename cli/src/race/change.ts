@@ -1,13 +1,13 @@
 /** Describes, as text and JSON, the tests and scenarios that `--changed-since` selected and left out. */
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { Change } from '../../../lab/race/scenario';
-import type { Shown } from '../files/shown-paths';
+import type { PathFormatter } from '../files/shown-paths';
 
-const mostNamed = 5;
+const maxNamesListed = 5;
 
-function some(names: readonly string[]): string {
-  const more = names.length > mostNamed ? ` and ${names.length - mostNamed} more, which --format json lists` : '';
-  return `${names.slice(0, mostNamed).join(', ')}${more}`;
+function abbreviateNames(names: readonly string[]): string {
+  const more = names.length > maxNamesListed ? ` and ${names.length - maxNamesListed} more, which --format json lists` : '';
+  return `${names.slice(0, maxNamesListed).join(', ')}${more}`;
 }
 
 /** Returns the verdict's clause on how `--changed-since` narrowed the run, or undefined if it selected everything. */
@@ -18,32 +18,33 @@ export function describeChange({ since, files, selectsAll, tests }: Change, hasR
   return `only what has changed since ${since} was ${hasRun ? 'raced' : 'looked for'}`;
 }
 
-export function changeLines({ since, files, code, selectsAll, tests, scenariosLeftOut }: Change, shown: Shown): readonly string[] {
+export function changeLines({ since, files, code, selectsAll, tests, scenariosLeftOut }: Change, shown: PathFormatter): readonly string[] {
   if (files.length === 0) return [];
   if (selectsAll !== undefined) {
     const cause = files.includes(selectsAll) ? shown(selectsAll) : selectsAll;
     return [`Changed since ${since}: ${cause}, which can affect any call, so all tests and scenarios are selected.`];
   }
   const { recorded = [], leftOut = [] } = tests ?? {};
-  const what = code.length > 0 ? some(code) : `${some(files.map((file) => shown(file)))}, but no code that the tests can run`;
+  const what =
+    code.length > 0 ? abbreviateNames(code) : `${abbreviateNames(files.map((file) => shown(file)))}, but no code that the tests can run`;
   const rivals = recorded.length > 0 ? ' Their calls are in no pair.' : '';
   return [
     `Changed since ${since}: ${what}.`,
     ...(leftOut.length > 0
       ? [
-          `Not recorded: ${leftOut.length} of ${counted(recorded.length + leftOut.length, 'test file')}, which cannot reach the change: ` +
-            `${some(leftOut.map((file) => shown(file)))}.${rivals}`,
+          `Not recorded: ${leftOut.length} of ${countWithNoun(recorded.length + leftOut.length, 'test file')}, which cannot reach the change: ` +
+            `${abbreviateNames(leftOut.map((file) => shown(file)))}.${rivals}`,
         ]
       : []),
     ...(scenariosLeftOut.length > 0
       ? [
-          `Not raced: ${counted(scenariosLeftOut.length, 'scenario')} without changed code: ${some(scenariosLeftOut.map(({ name }) => name))}.`,
+          `Not raced: ${countWithNoun(scenariosLeftOut.length, 'scenario')} without changed code: ${abbreviateNames(scenariosLeftOut.map(({ name }) => name))}.`,
         ]
       : []),
   ];
 }
 
-export function jsonChange({ files, selectsAll, tests, ...rest }: Change, shown: Shown): object {
+export function jsonChange({ files, selectsAll, tests, ...rest }: Change, shown: PathFormatter): object {
   const all = (paths: readonly string[]) => paths.map((file) => shown(file));
   return {
     ...rest,

@@ -1,14 +1,14 @@
 /** Describes, as text and JSON, how much of the application's own code `netsplit race` has checked. */
-import { counted, enumerated, shortened } from '../../../core/text/words';
+import { countWithNoun, joinWithAnd, truncateLine } from '../../../core/text/words';
 import type { Coverage, Writes } from '../../../lab/race/result';
 import type { LeftOutReason, WriteGroup } from '../../../lab/race/scenario';
-import type { Shown } from '../files/shown-paths';
+import type { PathFormatter } from '../files/shown-paths';
 import { jsonPlace } from '../lab/findings';
 import { jsonChange } from './change';
 
-const mostPlaces = 3;
+const maxPlacesListed = 3;
 
-const reasons: Readonly<Record<LeftOutReason, string>> = {
+const leftOutReasonTexts: Readonly<Record<LeftOutReason, string>> = {
   library: 'they go through a library',
   web: 'the web layer uses the Repo directly',
   'live-event': 'a LiveView event checks and then writes; move both into one function',
@@ -29,21 +29,22 @@ const reasons: Readonly<Record<LeftOutReason, string>> = {
   fixture: 'the tests make them themselves',
 };
 
-export const because = ({ reason, library }: WriteGroup) => (library === undefined ? reasons[reason] : `they go through ${library}`);
-const sum = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
+export const describeLeftOutReason = ({ reason, library }: WriteGroup) =>
+  library === undefined ? leftOutReasonTexts[reason] : `they go through ${library}`;
+const countStatements = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
 
 /** Returns a clause for the verdict, such as `12 of 19 writes were not raced`. Writes by test fixtures are not counted. */
 export function describeLeftOut(writes: Writes | undefined): string | undefined {
-  const count = sum(writes?.leftOut.filter(({ reason }) => reason !== 'other-shard' && reason !== 'unchanged') ?? []);
+  const count = countStatements(writes?.leftOut.filter(({ reason }) => reason !== 'other-shard' && reason !== 'unchanged') ?? []);
   if (!writes || count === 0) return undefined;
-  return `${count} of ${counted(writes.total - sum(writes.fixtures), 'write')} ${count === 1 ? 'was' : 'were'} not raced`;
+  return `${count} of ${countWithNoun(writes.total - countStatements(writes.fixtures), 'write')} ${count === 1 ? 'was' : 'were'} not raced`;
 }
 
-export function checkedLines({ functions, writers, writes }: Coverage, shown: Shown, isCrashOnly = false): readonly string[] {
+export function checkedLines({ functions, writers, writes }: Coverage, shown: PathFormatter, isCrashOnly = false): readonly string[] {
   // Skip names without an arity: they are Ash actions, which are already in the count.
   const unnamed = writes?.leftOut.filter(({ name }) => name?.includes('/') !== false);
   const libraries = [...new Set(unnamed?.flatMap(({ library, isOwnTable }) => (isOwnTable && library) || []))];
-  const uncounted = libraries.length > 0 ? ` What writes through ${enumerated(libraries)} is not in that count.` : '';
+  const uncounted = libraries.length > 0 ? ` What writes through ${joinWithAnd(libraries)} is not in that count.` : '';
   return [
     describeFunctions(isCrashOnly ? 'Checked' : 'Raced', functions, writers) +
       (writes && writers.total > 0 ? ' The total includes those that only these tests show to write.' : '') +
@@ -53,34 +54,34 @@ export function checkedLines({ functions, writers, writes }: Coverage, shown: Sh
 }
 
 function describeFunctions(verb: string, functions: readonly string[], { raced, total }: Coverage['writers']): string {
-  const writing = `${counted(total, 'function')} that ${total === 1 ? 'writes' : 'write'}`;
+  const writing = `${countWithNoun(total, 'function')} that ${total === 1 ? 'writes' : 'write'}`;
   if (raced > 0 || (functions.length === 0 && total > 0)) return `${verb} ${raced} of the application's ${writing}.`;
-  return `${verb} ${counted(functions.length, 'function')} of the application${total > 0 ? `, but 0 of its ${writing}` : ''}.`;
+  return `${verb} ${countWithNoun(functions.length, 'function')} of the application${total > 0 ? `, but 0 of its ${writing}` : ''}.`;
 }
 
-function writesLines({ total, raced, leftOut, fixtures }: Writes, shown: Shown): readonly string[] {
+function writesLines({ total, raced, leftOut, fixtures }: Writes, shown: PathFormatter): readonly string[] {
   const byReason = new Map<string, WriteGroup[]>();
-  for (const group of leftOut) byReason.set(because(group), [...(byReason.get(because(group)) ?? []), group]);
+  for (const group of leftOut) byReason.set(describeLeftOutReason(group), [...(byReason.get(describeLeftOutReason(group)) ?? []), group]);
   const placeOf = ({ name, place, tables }: WriteGroup) => {
     const at = place && `${shown(place.path)}:${place.line}`;
-    return name !== undefined && at ? `${shortened(name, 80)} (${at})` : (name ?? at ?? (tables.join(' and ') || 'an unknown place'));
+    return name !== undefined && at ? `${truncateLine(name, 80)} (${at})` : (name ?? at ?? (tables.join(' and ') || 'an unknown place'));
   };
   return [
-    `${counted(total, 'statement')} changed rows in the tests: ${raced} in raced calls, ${sum(leftOut)} left out, ${sum(fixtures)} in the tests and their fixtures.`,
+    `${countWithNoun(total, 'statement')} changed rows in the tests: ${raced} in raced calls, ${countStatements(leftOut)} left out, ${countStatements(fixtures)} in the tests and their fixtures.`,
     ...[...byReason]
-      .sort(([, x], [, y]) => sum(y) - sum(x))
+      .sort(([, x], [, y]) => countStatements(y) - countStatements(x))
       .map(([reason, groups]) => {
         const places = [...new Set(groups.map(placeOf))];
-        const more = places.length > mostPlaces ? ` and ${places.length - mostPlaces} more` : '';
-        return `${sum(groups) > 0 ? `Left out (${sum(groups)})` : 'Not raced'}, because ${reason}: ${places.slice(0, mostPlaces).join(', ')}${more}.`;
+        const more = places.length > maxPlacesListed ? ` and ${places.length - maxPlacesListed} more` : '';
+        return `${countStatements(groups) > 0 ? `Left out (${countStatements(groups)})` : 'Not raced'}, because ${reason}: ${places.slice(0, maxPlacesListed).join(', ')}${more}.`;
       }),
   ];
 }
 
-export function jsonChecked({ functions, writers, writes, unchecked, change }: Coverage, shown: Shown): object {
+export function jsonChecked({ functions, writers, writes, unchecked, change }: Coverage, shown: PathFormatter): object {
   const jsonGroup = (group: WriteGroup) => {
     const { place, isOwnTable: _, caller: __, ...rest } = group;
-    return { ...rest, because: because(group), ...jsonPlace(place, shown) };
+    return { ...rest, because: describeLeftOutReason(group), ...jsonPlace(place, shown) };
   };
   return {
     checked: { functions, writers, ...(unchecked !== undefined && { nothing: unchecked }) },

@@ -1,5 +1,5 @@
 /** Describes the schedules and crash points that the passing scenarios covered, and their limits. */
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { ScenarioResult } from '../../../lab/race/result';
 import type { Scenario } from '../../../lab/race/scenario';
 
@@ -29,13 +29,13 @@ function schedulesLine(passed: readonly ScenarioResult[]): string {
 
 function crashLines(results: readonly ScenarioResult[], passed: readonly ScenarioResult[]): readonly string[] {
   const withPoints = passed.filter(({ crashes = 0 }) => crashes > 0);
-  const whyNot = passed.flatMap(({ scenario }) => whyUncrashed(scenario) ?? []);
+  const whyNot = passed.flatMap(({ scenario }) => whyNoCrashesTried(scenario) ?? []);
   const untried = [...new Set(whyNot)].map(
-    (why) => `Crashes were not tried in ${counted(whyNot.filter((other) => other === why).length, 'scenario')}, ${why}.`,
+    (why) => `Crashes were not tried in ${countWithNoun(whyNot.filter((other) => other === why).length, 'scenario')}, ${why}.`,
   );
   if (withPoints.length > 0)
     return [
-      `Tried ${counted(crashPointsIn(withPoints), 'crash point')} with a retry, in ${counted(withPoints.length, 'scenario')} that passed.`,
+      `Tried ${countWithNoun(crashPointsIn(withPoints), 'crash point')} with a retry, in ${countWithNoun(withPoints.length, 'scenario')} that passed.`,
       ...untried,
     ];
   if (whyNot.length === passed.length) return untried;
@@ -49,7 +49,7 @@ function crashLines(results: readonly ScenarioResult[], passed: readonly Scenari
  * Returns why no crashes are injected into a scenario's calls. Undefined if they are, here or in a separate scenario, as for recorded calls
  * and lists of calls.
  */
-function whyUncrashed({ crashes, hasEffects, isOfList, a, b }: Scenario): string | undefined {
+function whyNoCrashesTried({ crashes, hasEffects, isOfList, a, b }: Scenario): string | undefined {
   if (crashes || a.kind === 'recorded' || (isOfList && a.text !== b.text)) return undefined;
   return hasEffects ? 'because of `crashes false`' : 'because a race file needs `version 2` for it';
 }

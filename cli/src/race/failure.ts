@@ -1,19 +1,26 @@
 /** Renders one failure of `netsplit race` as text or JSON. */
-import { callName, idleRetry } from '../../../core/text/race-calls';
+import { callName, idleRetryLabel } from '../../../core/text/race-calls';
 import type { RaceFailure, ShownStep } from '../../../lab/race/result';
-import type { Shown } from '../files/shown-paths';
+import type { PathFormatter } from '../files/shown-paths';
 import { jsonPlace } from '../lab/findings';
 import { findingHead } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
+import { adviceForFailure } from './failure-advice';
 import type { RaceFinding } from './findings';
-import { keptSteps } from './kept-steps';
-import { remedyFor } from './remedy';
+import { abbreviateSteps } from './kept-steps';
 
-const mostSteps = 40;
-const mostFolded = 3;
+const maxStepsShown = 40;
+const maxOtherScenariosShown = 3;
 
-export function findingText(report: Report, path: string, finding: RaceFinding, shown: Shown, colours: Colours, width: number): string {
+export function findingText(
+  report: Report,
+  path: string,
+  finding: RaceFinding,
+  shown: PathFormatter,
+  colours: Colours,
+  width: number,
+): string {
   const { failure, occurrences } = finding;
   const all = occurrences.map(
     ({
@@ -23,18 +30,18 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
     }) => (place ? `${name} (${shown(place.path)}:${place.line})` : name),
   );
   const names = [...new Set(all)];
-  const remedy = remedyFor(failure);
+  const advice = adviceForFailure(failure);
   return [
     ...findingHead(report, path, finding, colours),
     '',
     ...stepLines(failure, shown, colours, width),
     '',
     ...failure.differences.map((text) => `  ${oneLine(text)}`),
-    ...(remedy ? [`  remedy: ${oneLine(remedy)}`] : []),
+    ...(advice ? [`  remedy: ${oneLine(advice)}`] : []),
     colours.dim(
       `  scenario: ${oneLine(names[0] ?? '')}${names.length > 1 ? `, and ${names.length - 1} more ${finding.samePlaces?.length ? 'with this cause' : 'at this line'}` : ''}`,
     ),
-    ...names.slice(1, 1 + mostFolded).map((name) => colours.dim(`    ${oneLine(name)}`)),
+    ...names.slice(1, 1 + maxOtherScenariosShown).map((name) => colours.dim(`    ${oneLine(name)}`)),
     ...(finding.samePlaces ?? []).map(({ path: file, line }) => `  same cause: ${oneLine(shown(file))}:${line}`),
   ].join('\n');
 }
@@ -43,7 +50,12 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
  * Lays out the steps in one column per call. Source locations go beside each step if they fit, otherwise in a third column. A step that ran
  * outside the call's own process names its process.
  */
-export function stepLines({ steps, nodes, isRetry }: RaceFailure, shown: Shown, colours: Colours, width: number): readonly string[] {
+export function stepLines(
+  { steps, nodes, isRetry }: RaceFailure,
+  shown: PathFormatter,
+  colours: Colours,
+  width: number,
+): readonly string[] {
   const rows = steps.map(({ side, node, process, label, place, dies }, index) => {
     const elsewhere = nodes === 2 && node !== side ? ` on node ${node}` : '';
     const what = oneLine(process === undefined ? label : `${label} (in ${process}${elsewhere})`);
@@ -54,8 +66,8 @@ export function stepLines({ steps, nodes, isRetry }: RaceFailure, shown: Shown, 
       where: place ? oneLine(`${shown(place.path)}:${place.line}`) : '',
     };
   });
-  if (isRetry && !steps.some(({ side }) => side === 'b')) rows.push({ number: '', side: 'b', what: `(${idleRetry})`, where: '' });
-  const kept = keptSteps(rows, steps, mostSteps, (what) => ({ number: '', side: 'a' as const, what, where: '' }));
+  if (isRetry && !steps.some(({ side }) => side === 'b')) rows.push({ number: '', side: 'b', what: `(${idleRetryLabel})`, where: '' });
+  const kept = abbreviateSteps(rows, steps, maxStepsShown, (what) => ({ number: '', side: 'a' as const, what, where: '' }));
   const widest = (side: string, part: 'what' | 'where') =>
     Math.max(0, ...kept.filter((row) => row.side === side).map((row) => row[part].length));
   const [a, b] = [titleOf('a', nodes, isRetry), titleOf('b', nodes, isRetry)];
@@ -79,9 +91,9 @@ function titleOf(side: ShownStep['side'], nodes: number, isRetry: boolean | unde
   return `${callName(side, isRetry)}${side === 'a' ? ', on one node' : ''}`;
 }
 
-export function jsonFailure(failure: RaceFailure, shown: Shown): object {
+export function jsonFailure(failure: RaceFailure, shown: PathFormatter): object {
   const { place, write, conflicts: _conflicts, steps, rank: _, differsInAmount: _amount, evidence: _evidence, raceFile, ...rest } = failure;
-  const remedy = remedyFor(failure);
+  const remedy = adviceForFailure(failure);
   return {
     ...rest,
     ...(remedy && { remedy }),

@@ -4,24 +4,28 @@
  */
 import { firstUseOf } from '../../../core/analysis/stores/stale-row';
 import { groupBy } from '../../../core/elixir/facts';
-import { counted, enumerated } from '../../../core/text/words';
-import { slashed } from '../../../host/disk';
+import { countWithNoun, joinWithAnd } from '../../../core/text/words';
+import { withForwardSlashes } from '../../../host/disk';
 import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, RaceReport } from '../../../lab/race/result';
-import { type Shown, shownFrom } from '../files/shown-paths';
+import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import { openWorkspace } from '../lint/open-workspace';
 import { type Findings, findingsOf, lineRange, severities } from '../output/report';
 import type { RaceFinding } from './findings';
-import { confirms, type Warning, type Warnings } from './warnings';
+import { confirmsWarning, type LintWarning, type LintWarningSource } from './warnings';
 
 /** For each failure, the line at which its stale row is first used on the way to the update. */
 type Causes = ReadonlyMap<RaceFailure, Place>;
 
 /** Analyses the source, and returns a function that merges this run's findings by cause. */
-export async function foldOf({ results, root }: Pick<RaceReport, 'results' | 'root'>, warnings: Warnings, cwd: string) {
+export async function createFindingMerger(
+  { results, root }: Pick<RaceReport, 'results' | 'root'>,
+  warnings: LintWarningSource,
+  cwd: string,
+) {
   const failures = results.flatMap((result) => result.failures);
   const [causes, near] = [await findCauses(failures, root, cwd), await warnings.near(failures, root)];
-  return (findings: Findings): Findings => folded(findings, causes, near, shownFrom(cwd, root));
+  return (findings: Findings): Findings => mergeByCause(findings, causes, near, createPathFormatter(cwd, root));
 }
 
 async function findCauses(failures: readonly RaceFailure[], root: string, cwd: string): Promise<Causes> {
@@ -30,7 +34,7 @@ async function findCauses(failures: readonly RaceFailure[], root: string, cwd: s
     .filter((group) => new Set(group.map(({ failure }) => keyOf(failure.place))).size > 1)
     .flat();
   if (shared.length === 0) return new Map();
-  const project = await (await openWorkspace(cwd, [root])).workspace.projects.factsOf(slashed(root));
+  const project = await (await openWorkspace(cwd, [root])).workspace.projects.factsOf(withForwardSlashes(root));
   return new Map(
     shared.flatMap(({ failure, ...row }) => {
       const use = project && firstUseOf(project.code, { ...row, read: failure.place });
@@ -41,7 +45,7 @@ async function findCauses(failures: readonly RaceFailure[], root: string, cwd: s
 
 const keyOf = ({ path, line }: Place) => `${path}:${line}`;
 
-function folded(all: Findings, causes: Causes, warnings: readonly Warning[], shown: Shown): Findings {
+function mergeByCause(all: Findings, causes: Causes, warnings: readonly LintWarning[], shown: PathFormatter): Findings {
   const findings = findingsOf(all).map(({ finding }) => finding as RaceFinding);
   const isAtCause = ({ failure }: RaceFinding) => keyOf(causes.get(failure) ?? failure.place) === keyOf(failure.place);
   const headFirst = findings.sort(
@@ -63,7 +67,7 @@ function folded(all: Findings, causes: Causes, warnings: readonly Warning[], sho
 
   function joined(head: RaceFinding, others: readonly RaceFinding[]): RaceFinding {
     const occurrences = [head, ...others].flatMap((finding) => finding.occurrences);
-    const confirmed = warnings.filter((warning) => occurrences.some(({ failure }) => confirms(failure, warning)));
+    const confirmed = warnings.filter((warning) => occurrences.some(({ failure }) => confirmsWarning(failure, warning)));
     if (others.length === 0 && confirmed.length === 0) return head;
     const cause = causes.get(head.failure);
     const where = cause && !isAtCause(head) ? `, all through ${shown(cause.path)}:${cause.line}` : '';
@@ -72,8 +76,8 @@ function folded(all: Findings, causes: Causes, warnings: readonly Warning[], sho
       ...head,
       message: [
         head.message,
-        ...(others.length > 0 ? [`Also in ${counted(others.length, 'more place')}${where}.`] : []),
-        ...(named.length > 0 ? [`This confirms ${enumerated(named)}.`] : []),
+        ...(others.length > 0 ? [`Also in ${countWithNoun(others.length, 'more place')}${where}.`] : []),
+        ...(named.length > 0 ? [`This confirms ${joinWithAnd(named)}.`] : []),
       ].join(' '),
       related: [
         ...confirmed.flatMap(({ rule, message, place }) => relatedAt(`Confirmed (${rule}): ${message}`, place)),

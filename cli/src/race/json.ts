@@ -1,17 +1,17 @@
 /** The JSON report of `netsplit race` (that of `check`, plus the scenarios), and the payloads of its events. See docs/formats.md. */
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Scenario } from '../../../lab/race/scenario';
-import type { Shown } from '../files/shown-paths';
+import type { PathFormatter } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
-import { amountsOf } from '../lab/text';
+import { countByStatus } from '../lab/text';
 import type { Report } from '../output/report';
 import { jsonChecked } from './checked';
 import { jsonFailure } from './failure';
 import { raceFindingsOf } from './findings';
-import { coverage, statuses } from './text';
+import { coverageLines, raceStatuses } from './text';
 
-export function jsonRace(report: Report, race: RaceReport, shown: Shown) {
+export function jsonRace(report: Report, race: RaceReport, shown: PathFormatter) {
   const { findings, summary, ...rest } = jsonReport(report);
   const details = raceFindingsOf(report).map(({ finding: { failure, occurrences, confirmed = [], samePlaces = [] } }) => ({
     race: {
@@ -27,16 +27,16 @@ export function jsonRace(report: Report, race: RaceReport, shown: Shown) {
     scenarios: race.results.map((result) => jsonResult(result, shown)),
     unexercised: (race.unexercised ?? []).map(({ name, ...place }) => ({ name, ...jsonPlace(place, shown) })),
     ...jsonChecked(race.checked, shown),
-    coverage: coverage({ ...race, unexercised: [] }, shown),
+    coverage: coverageLines({ ...race, unexercised: [] }, shown),
     ...(race.stopped && { stopped: race.stopped }),
-    summary: { ...summary, scenarios: amountsOf(statuses, race.results) },
+    summary: { ...summary, scenarios: countByStatus(raceStatuses, race.results) },
   };
 }
 
-export function jsonScenario({ id, name, place }: Scenario, shown: Shown): object {
+export function jsonScenario({ id, name, place }: Scenario, shown: PathFormatter): object {
   return { id, name, ...jsonPlace(place, shown) };
 }
 
-export function jsonResult({ scenario, failures, ...rest }: ScenarioResult, shown: Shown): object {
+export function jsonResult({ scenario, failures, ...rest }: ScenarioResult, shown: PathFormatter): object {
   return { ...jsonScenario(scenario, shown), ...rest, failures: failures.map((failure) => jsonFailure(failure, shown)) };
 }

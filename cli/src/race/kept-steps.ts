@@ -1,7 +1,7 @@
 import { withoutMiddle } from '../lab/text';
 
 /** Shortens `rows`, which correspond to `steps`, to about `most`. A crash and the steps next to it are always kept. */
-export function keptSteps<Row>(
+export function abbreviateSteps<Row>(
   rows: readonly Row[],
   steps: readonly { readonly dies?: true }[],
   most: number,

@@ -1,19 +1,19 @@
 /** The next-step advice that ends a race's terminal report. It is not sent as an event, so editors never show it. */
-import { afterYourFix, commandFor, type Ending, toVerify } from '../lab/next-command';
-import { toFindFixes } from './fix/next-command';
+import { commandFor, type NextStepContext, rerunAdvice, verifyAdvice } from '../lab/next-command';
+import { findFixesAdvice } from './fix/next-command';
 import type { RaceSummary } from './summary';
 
-export function nextStep({ race, report, results }: RaceSummary, ending: Ending): string {
+export function nextStep({ race, report, results }: RaceSummary, ending: NextStepContext): string {
   const { writes, writers, change, unchecked } = race.checked;
   const has = (wanted: RaceSummary['results'][number]['status']) => results.some(({ status }) => status === wanted);
   const hasFile = race.results.some(({ scenario }) => scenario.place?.path.endsWith('.race.exs'));
   if (has('failed'))
-    return `${!race.fixes && toFindFixes(report).length > 0 ? 'Add `--fix` to try an edit and prove it. ' : ''}${toVerify(ending, hasFile)}`;
+    return `${!race.fixes && findFixesAdvice(report).length > 0 ? 'Add `--fix` to try an edit and prove it. ' : ''}${verifyAdvice(ending, hasFile)}`;
   if (has('fixed')) return 'Review the edits, and commit them.';
   if (race.stopped === 'time-budget') return 'Raise `--time-budget` to run the rest.';
   if (race.stopped) return 'Run it again for the rest.';
   if (unchecked) return 'Name calls of your application with `--call`.';
-  if (has('inconclusive')) return `Remove what made it inconclusive. ${afterYourFix(ending)}`;
+  if (has('inconclusive')) return `Remove what made it inconclusive. ${rerunAdvice(ending)}`;
   if (results.length === 0) return `Without \`${change ? '--changed-since' : '--shard'}\`, all races run.`;
   const covers = '`--verbose` says what a pass covers.';
   const others = writers.total - writers.raced;

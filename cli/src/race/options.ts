@@ -6,7 +6,15 @@ import { Failure } from '../failure';
 import { readChanges } from '../git/changed-files';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles, readRunOptions } from '../lab/flags';
-import { asChoice, duration, type Flags, type Parsed, refuseTogether, requireWith, wholeNumber } from '../options/arguments';
+import {
+  asChoice,
+  type Flags,
+  type ParsedArguments,
+  readDurationFlag,
+  readIntegerFlag,
+  rejectConflictingFlags,
+  requireCompanionFlag,
+} from '../options/arguments';
 import { fixFlags } from './fix/flags';
 
 export const ownFlags: Flags = {
@@ -41,14 +49,14 @@ export const ownFlags: Flags = {
   verbose: { help: 'say in full what the run did and did not cover' },
 };
 
-export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> {
-  const nodes = wholeNumber(parsed, 'nodes', limits.raceNodes) as 1 | 2 | undefined;
-  const switches = wholeNumber(parsed, 'switches', limits.switches);
+export function readRaceOptions(parsed: ParsedArguments): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> {
+  const nodes = readIntegerFlag(parsed, 'nodes', limits.raceNodes) as 1 | 2 | undefined;
+  const switches = readIntegerFlag(parsed, 'switches', limits.switches);
   const budgets = {
-    steps: wholeNumber(parsed, 'max-steps', limits.raceBudget),
-    schedules: wholeNumber(parsed, 'max-schedules', limits.raceBudget),
-    rows: wholeNumber(parsed, 'max-rows', limits.raceBudget),
-    callMs: duration(parsed, 'call-timeout'),
+    steps: readIntegerFlag(parsed, 'max-steps', limits.raceBudget),
+    schedules: readIntegerFlag(parsed, 'max-schedules', limits.raceBudget),
+    rows: readIntegerFlag(parsed, 'max-rows', limits.raceBudget),
+    callMs: readDurationFlag(parsed, 'call-timeout'),
   };
   const kinds = parsed.value('accept')?.split(',');
   const accept = kinds
@@ -75,15 +83,15 @@ export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env'
  * runs.
  */
 export function plannerOf(
-  parsed: Parsed,
+  parsed: ParsedArguments,
   { lab, project, noteMisnamed }: LabRun,
   cwd: string,
   warned?: () => Promise<readonly string[]>,
 ): Planner {
   const { positionals } = parsed;
-  requireWith(parsed, 'changed-since', ['from-tests']);
+  requireCompanionFlag(parsed, 'changed-since', ['from-tests']);
   if (parsed.has('from-tests')) {
-    refuseTogether(parsed, 'from-tests', ['call', 'setup', 'observe']);
+    rejectConflictingFlags(parsed, 'from-tests', ['call', 'setup', 'observe']);
     const since = parsed.value('changed-since');
     return lab.planFromTests(positionals, cwd, since === undefined ? undefined : readChanges(since, project.requireRoot()), warned);
   }
@@ -95,7 +103,7 @@ export function plannerOf(
       throw new Failure(`\`--call\` can be given at most ${limits.calls.most} times; got ${calls.length}. Split the race.`);
     return lab.planCalls({ setup: parsed.value('setup'), calls, observe: parsed.value('observe') });
   }
-  for (const flag of ['setup', 'observe']) requireWith(parsed, flag, ['call']);
+  for (const flag of ['setup', 'observe']) requireCompanionFlag(parsed, flag, ['call']);
   const named = namedFiles(parsed, cwd, {
     name: 'race',
     filesIn: (directory) => lab.raceFilesIn(directory, noteMisnamed),

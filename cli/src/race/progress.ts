@@ -1,11 +1,11 @@
 /** Formats the progress events of `netsplit race`, as JSON and for the status line. */
 
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { RaceEvent } from '../../../lab/race/result';
-import type { Narration } from '../lab/progress';
+import type { ProgressFormatter } from '../lab/progress';
 import { jsonResult, jsonScenario } from './json';
 
-export function raceNarration(): Narration<RaceEvent> {
+export function raceProgressFormatter(): ProgressFormatter<RaceEvent> {
   let failed = 0;
   return {
     isFrequent: true,
@@ -16,7 +16,7 @@ export function raceNarration(): Narration<RaceEvent> {
     },
     status(event) {
       if (event.type === 'finished' && event.result.status === 'failed') failed++;
-      return event.type === 'progress' ? [counted(event.schedules, 'run'), ...(failed > 0 ? [`${failed} failed`] : [])] : [];
+      return event.type === 'progress' ? [countWithNoun(event.schedules, 'run'), ...(failed > 0 ? [`${failed} failed`] : [])] : [];
     },
   };
 }

@@ -1,9 +1,9 @@
 /** The text report of `netsplit race --verbose`: each failure with its two columns of steps, then the coverage notes. */
 
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
-import type { Shown } from '../files/shown-paths';
-import { amountsOf, describeAmounts } from '../lab/text';
+import type { PathFormatter } from '../files/shown-paths';
+import { countByStatus, describeStatusCounts } from '../lab/text';
 import { byPriority, type Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { changeLines, describeChange } from './change';
@@ -11,28 +11,28 @@ import { checkedLines, describeLeftOut } from './checked';
 import { coveredLines, crashPointsIn, isInterleaved } from './covered';
 import { findingText } from './failure';
 import { raceFindingsOf } from './findings';
-import { toFindFixes } from './fix/next-command';
+import { findFixesAdvice } from './fix/next-command';
 
-const mostListed = 10;
+const maxListed = 10;
 
-export function findingTexts(report: Report, shown: Shown, colours: Colours, width: number): readonly string[] {
+export function findingTexts(report: Report, shown: PathFormatter, colours: Colours, width: number): readonly string[] {
   return [...raceFindingsOf(report)]
     .sort((a, b) => byPriority(a.finding, b.finding) || a.finding.failure.rank - b.finding.failure.rank)
     .map(({ path, finding }) => findingText(report, path, finding, shown, colours, width));
 }
 
-export function formatRace(report: Report, race: RaceReport, shown: Shown, colours: Colours, width: number): string {
+export function formatRace(report: Report, race: RaceReport, shown: PathFormatter, colours: Colours, width: number): string {
   const texts = findingTexts(report, shown, colours, width).map((text) => `${text}\n\n`);
   // List passing race files by name: a user who has just fixed one will look for it.
   const passed = race.results.flatMap(({ status, scenario: { name, place } }) =>
     status === 'passed' && place?.path.endsWith('.race.exs') ? [oneLine(`Passed: ${name} (${shown(place.path)}:${place.line})`)] : [],
   );
-  if (!race.fixes) texts.push(...toFindFixes(report).map((line) => `${line}\n\n`));
-  if (texts.length > 0 && passed.length > 0) texts.push(`${capped(passed).join('\n')}\n\n`);
-  return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...coverage(race, shown).map(oneLine)].join('\n')}\n`;
+  if (!race.fixes) texts.push(...findFixesAdvice(report).map((line) => `${line}\n\n`));
+  if (texts.length > 0 && passed.length > 0) texts.push(`${truncateList(passed).join('\n')}\n\n`);
+  return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...coverageLines(race, shown).map(oneLine)].join('\n')}\n`;
 }
 
-export const statuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
+export const raceStatuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
 
 /** Returns totals such as `3 scenarios, 40 schedules, 5 crash points: 1 failed, 2 passed.` */
 export function describeRun({ results, checked: { unchecked, writes, change } }: RaceReport): string {
@@ -40,19 +40,19 @@ export function describeRun({ results, checked: { unchecked, writes, change } }:
   const schedules = interleaved.reduce((sum, result) => sum + result.schedules, 0);
   const points = crashPointsIn(results);
   const size = [
-    counted(results.length, 'scenario'),
-    ...(interleaved.length > 0 ? [counted(schedules, 'schedule')] : []),
-    ...(points > 0 || interleaved.length === 0 ? [counted(points, 'crash point')] : []),
+    countWithNoun(results.length, 'scenario'),
+    ...(interleaved.length > 0 ? [countWithNoun(schedules, 'schedule')] : []),
+    ...(points > 0 || interleaved.length === 0 ? [countWithNoun(points, 'crash point')] : []),
   ].join(', ');
-  const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${describeAmounts(amountsOf(statuses, results))}`;
+  const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${describeStatusCounts(countByStatus(raceStatuses, results))}`;
   const leftOut = [change && describeChange(change, results.length > 0), describeLeftOut(writes)].filter(Boolean).join('; ');
   return `${unchecked ? "Inconclusive: the application's code went unchecked. " : ''}${ran}${leftOut ? `; ${leftOut}` : ''}.`;
 }
 
 /** Returns the full notes on what the run did and did not cover. */
-export function coverage(
+export function coverageLines(
   { results, notes, checked, unexercised = [], areCrashesOff = false }: RaceReport,
-  shown: Shown,
+  shown: PathFormatter,
 ): readonly string[] {
   const passed = results.filter(({ status }) => status === 'passed');
   const undone = (status: Status, title: string) =>
@@ -67,22 +67,22 @@ export function coverage(
     ...acceptedLines(results),
     ...coveredLines(results, areCrashesOff),
     ...scenarioNotes(results),
-    ...capped(undone('skipped', 'Skipped')),
+    ...truncateList(undone('skipped', 'Skipped')),
     ...undone('not-run', 'Not run'),
     ...notes,
     ...(unexercised.length > 0
       ? [
-          `Never exercised: ${counted(unexercised.length, 'function')} that ${unexercised.length === 1 ? 'writes' : 'write'}. Race one with --call.`,
+          `Never exercised: ${countWithNoun(unexercised.length, 'function')} that ${unexercised.length === 1 ? 'writes' : 'write'}. Race one with --call.`,
         ]
       : []),
-    ...capped(
+    ...truncateList(
       unexercised.map(({ name, path, line }) => `  ${name}  ${shown(path)}:${line}`),
       30,
     ),
   ];
 }
 
-const failuresOfKind: Readonly<Record<string, string>> = {
+const failureKindTexts: Readonly<Record<string, string>> = {
   raises: 'a call can raise',
   hangs: 'a call can hang',
   answers: 'the calls can return what they do in no serial order',
@@ -97,21 +97,23 @@ export function acceptedLines(results: readonly ScenarioResult[]): readonly stri
   return [...new Set(unfailed.flatMap(({ accepted }) => accepted))].sort().map((kind) => {
     const names = [...new Set(unfailed.flatMap(({ accepted, scenario }) => (accepted.includes(kind) ? scenario.name : [])))];
     const some = `${names.slice(0, 2).join('; ')}${names.length > 2 ? `; and ${names.length - 2} more` : ''}`;
-    return `Not reported without --accept none: ${failuresOfKind[kind] ?? 'the state is that of no serial order'} (${some}).`;
+    return `Not reported without --accept none: ${failureKindTexts[kind] ?? 'the state is that of no serial order'} (${some}).`;
   });
 }
 
-export const maskedPrefix = 'Not compared, because they differ from run to run: ';
+export const notComparedPrefix = 'Not compared, because they differ from run to run: ';
 
 /** Returns the scenarios' notes without duplicates, merging their "Not compared" notes into one list. */
 function scenarioNotes(results: readonly ScenarioResult[]): readonly string[] {
   const distinct = (texts: readonly string[]) => tally(texts).map(([text]) => text);
   const notes = results.flatMap((result) => result.notes);
-  const masked = distinct(notes.flatMap((note) => (note.startsWith(maskedPrefix) ? note.slice(maskedPrefix.length, -1).split(', ') : [])));
-  const more = masked.length > mostListed ? ` and ${masked.length - mostListed} more, which --format json lists` : '';
+  const masked = distinct(
+    notes.flatMap((note) => (note.startsWith(notComparedPrefix) ? note.slice(notComparedPrefix.length, -1).split(', ') : [])),
+  );
+  const more = masked.length > maxListed ? ` and ${masked.length - maxListed} more, which --format json lists` : '';
   return [
-    ...capped(distinct(notes.filter((note) => !note.startsWith(maskedPrefix)))),
-    ...(masked.length > 0 ? [`${maskedPrefix}${masked.slice(0, mostListed).join(', ')}${more}.`] : []),
+    ...truncateList(distinct(notes.filter((note) => !note.startsWith(notComparedPrefix)))),
+    ...(masked.length > 0 ? [`${notComparedPrefix}${masked.slice(0, maxListed).join(', ')}${more}.`] : []),
   ];
 }
 
@@ -122,6 +124,6 @@ function tally(texts: readonly string[]): readonly (readonly [string, number])[]
   return [...amounts].sort((a, b) => b[1] - a[1]);
 }
 
-function capped(lines: readonly string[], most = mostListed): readonly string[] {
+function truncateList(lines: readonly string[], most = maxListed): readonly string[] {
   return lines.length <= most ? lines : [...lines.slice(0, most), `… and ${lines.length - most} more, which --format json lists.`];
 }

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { callingClausesOf, dependenciesOf, reachedFrom } from '../../../core/analysis/values/data-flow';
 import { callsIn, type FileFacts, type FunctionClause, fullNameOf, functionClauseOf } from '../../../core/elixir/facts';
 import type { Expr } from '../../../core/elixir/ir';
-import { shapes } from '../../../core/lint/race-shapes';
+import { raceShapesByRule } from '../../../core/lint/race-shapes';
 import { rules } from '../../../core/rules/index';
 import { contains, positionAt, type Range } from '../../../core/text/positions';
 import type { Place } from '../../../lab/history/place';
@@ -17,7 +17,7 @@ import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 
 /** A lint finding that a race could confirm. Paths are relative to the project's root. */
-export interface Warning {
+export interface LintWarning {
   readonly rule: string;
   readonly message: string;
   readonly place: Place;
@@ -30,16 +30,16 @@ export interface Warning {
 }
 
 /** Neither method rejects on a lint error, because a race's result is valid without lint findings. */
-export interface Warnings {
+export interface LintWarningSource {
   /** Lints the whole project, and returns the public functions that reach a finding. */
   functionsIn(root: string): Promise<readonly string[]>;
   /** Returns the lint findings that the failures may confirm. Lints only their files, or reuses the result for the whole project. */
-  near(failures: readonly RaceFailure[], root: string): Promise<readonly Warning[]>;
+  near(failures: readonly RaceFailure[], root: string): Promise<readonly LintWarning[]>;
 }
 
 /** `configuration` is the path of `--config`. */
-export function openWarnings(configuration: string | undefined, host: Pick<Host, 'cwd' | 'note'>): Warnings {
-  let all: Promise<readonly Warning[]> | undefined;
+export function openLintWarnings(configuration: string | undefined, host: Pick<Host, 'cwd' | 'note'>): LintWarningSource {
+  let all: Promise<readonly LintWarning[]> | undefined;
   const lint = (root: string, files?: ReadonlySet<string>) =>
     findWarnings(root, configuration, host.cwd, files).catch((error: unknown) => {
       host.note(oneLine(`could not compare with the findings of check: ${error instanceof Error ? error.message : error}`));
@@ -58,12 +58,12 @@ async function findWarnings(root: string, configuration: string | undefined, cwd
   const run = await openWorkspace(cwd, [root], { configuration });
   const found = await findTargets([root], run.workspace, { levels: new Map() }, cwd);
   const targets = found.targets.filter(({ file }) => file.endsWith('.ex') && (files?.has(relativePath(root, file)) ?? true));
-  const { after } = await lintTargets({ ...run, targets, rules: rules.filter(({ id }) => id in shapes), cwd });
+  const { after } = await lintTargets({ ...run, targets, rules: rules.filter(({ id }) => id in raceShapesByRule), cwd });
   const placeAt = (shown: string, range: Range): Place => ({
     path: relativePath(root, path.resolve(cwd, shown)),
     line: regionOf(after, shown, range).start.line,
   });
-  return findingsOf(after).flatMap(({ path: shown, finding: { rule, message, range, related = [] } }): Warning[] => {
+  return findingsOf(after).flatMap(({ path: shown, finding: { rule, message, range, related = [] } }): LintWarning[] => {
     const settings = targets.find((each) => each.shown === shown)?.settings;
     const document = after.documents.get(shown);
     if (!settings || !document) return [];
@@ -76,22 +76,22 @@ async function findWarnings(root: string, configuration: string | undefined, cwd
         message,
         place,
         lines: [place, ...related.flatMap((other) => ((other.path ?? shown) === shown ? placeAt(shown, other.range) : []))],
-        writes: (holder ? callsTaking(file, holder, range) : []).map(({ start }) => ({
+        writes: (holder ? callsDependingOn(file, holder, range) : []).map(({ start }) => ({
           ...place,
           line: positionAt(document.starts, start).line,
         })),
-        functions: holder ? entriesOf(file, holder) : [],
+        functions: holder ? publicEntryPoints(file, holder) : [],
       },
     ];
   });
 }
 
-function callsTaking(file: FileFacts, holder: FunctionClause, range: Range): readonly Range[] {
+function callsDependingOn(file: FileFacts, holder: FunctionClause, range: Range): readonly Range[] {
   const isReported = (e: Expr) => (e.kind === 'call' && e.callee.start === range.start) || contains(range, e.range);
   return callsIn(file, holder).flatMap((call) => ([...dependenciesOf(file, call)].some(isReported) ? call.callee : []));
 }
 
-function entriesOf(file: FileFacts, { def: own }: FunctionClause): readonly string[] {
+function publicEntryPoints(file: FileFacts, { def: own }: FunctionClause): readonly string[] {
   const reached = reachedFrom([own], (def) => {
     if (def.kind !== 'defp') return [];
     const capturing = (file.captures.get(fullNameOf(def)) ?? []).flatMap((capture) => functionClauseOf(file, capture) ?? []);
@@ -105,8 +105,8 @@ const mayConfirm = ({ severity, isRetry }: RaceFailure) => severity !== 'info' &
 const isAmong = (places: readonly Place[], { path: file, line }: Place) => places.some((each) => each.path === file && each.line === line);
 
 /** Whether the failure is at the lint finding's read or check, or both calls made the flagged write without seeing each other's. */
-export function confirms(failure: RaceFailure, warning: Warning): boolean {
+export function confirmsWarning(failure: RaceFailure, warning: LintWarning): boolean {
   const { rule, place, conflicts } = failure;
-  if (!mayConfirm(failure) || (rule === 'race-nodes-differ' && !shapes[warning.rule]?.differsByNode)) return false;
+  if (!mayConfirm(failure) || (rule === 'race-nodes-differ' && !raceShapesByRule[warning.rule]?.differsByNode)) return false;
   return isAmong(warning.lines, place) || (conflicts?.bothWrite ?? []).some((write) => isAmong(warning.writes, write));
 }

@@ -9,7 +9,7 @@ export function coloursFor(stream: { readonly isTTY?: boolean }, env: Readonly<R
   return pc.createColors(wantsColour(stream, env));
 }
 
-export const plain: Colours = pc.createColors(false);
+export const noColours: Colours = pc.createColors(false);
 
 function wantsColour(stream: { readonly isTTY?: boolean }, env: Readonly<Record<string, string | undefined>>): boolean {
   if (env.NO_COLOR) return false;
@@ -19,7 +19,7 @@ function wantsColour(stream: { readonly isTTY?: boolean }, env: Readonly<Record<
 
 /** Replaces each control character except tab with one visible character, so the length stays the same. */
 export function printable(text: string): string {
-  return text.replace(steering, (unit) => {
+  return text.replace(controlCharacters, (unit) => {
     const code = unit.charCodeAt(0);
     return code < 0x20 ? String.fromCharCode(0x2400 + code) : '\uFFFD';
   });
@@ -27,7 +27,7 @@ export function printable(text: string): string {
 
 /** Matches control characters other than tab, and Unicode bidirectional marks. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it looks for
-const steering = /[\u0000-\u0008\u000A-\u001F\u007F-\u009F\u200E\u200F\u202A-\u202E\u2066-\u2069]/g;
+const controlCharacters = /[\u0000-\u0008\u000A-\u001F\u007F-\u009F\u200E\u200F\u202A-\u202E\u2066-\u2069]/g;
 
 /** Like `printable`, but keeps line breaks. */
 export function printableLines(text: string): string {
@@ -43,14 +43,14 @@ export function oneLine(text: string): string {
 }
 
 /** Quotes an argument for a POSIX shell, if it needs quoting. */
-export const quoted = (word: string): string => (/^[\w=/.,:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+export const shellQuote = (word: string): string => (/^[\w=/.,:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 /** Under `mix netsplit`, prefixes the commands in the text with `mix`, because `netsplit` may not be on the PATH. */
-export const asTyped = (text: string, env: Readonly<Record<string, string | undefined>>): string =>
+export const withMixPrefix = (text: string, env: Readonly<Record<string, string | undefined>>): string =>
   env.NETSPLIT_UNDER_MIX ? text.replace(/(?<=`)netsplit [a-z]|(?<=: )netsplit decide /g, 'mix $&') : text;
 
 /** Colours the headings and code blocks of Markdown. All other lines are passed through `prose`. */
-export function highlighted(markdown: string, colours: Colours, prose: (line: string) => string = (line) => line): string {
+export function highlightMarkdown(markdown: string, colours: Colours, prose: (line: string) => string = (line) => line): string {
   let fence: string | undefined;
   return markdown
     .split('\n')

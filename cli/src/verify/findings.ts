@@ -2,17 +2,17 @@
 import path from 'node:path';
 import { labRules } from '../../../core/lint/lab-rules';
 import { parseBaseline } from '../../../core/workspace/baseline';
-import { slashed } from '../../../host/disk';
+import { withForwardSlashes } from '../../../host/disk';
 import type { Check, Failure, VerifyRun, VersionResults } from '../../../lab/verify/result';
 import { Failure as CommandFailure } from '../failure';
 import { createDisk } from '../files/disk-snapshot';
-import { pastDisk, readCommit } from '../git/files-at-commit';
+import { diskAtCommit, readCommit } from '../git/files-at-commit';
 import type { LabRun } from '../lab/command';
 import { findingsFrom, type LabFinding, type Occurrence } from '../lab/findings';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
-import type { Parsed } from '../options/arguments';
+import type { ParsedArguments } from '../options/arguments';
 import { parseLevels } from '../options/rule-levels';
-import { type BaselineOf, configuredBaselines, withoutKnown } from '../output/baseline';
+import { type BaselineLookup, configuredBaselines, withoutKnownFindings } from '../output/baseline';
 import { type Findings, findingsOf } from '../output/report';
 
 export const occurrencesOf = ({ checks }: VersionResults): readonly Occurrence<Failure, Check>[] =>
@@ -28,17 +28,22 @@ export const occurrencesOf = ({ checks }: VersionResults): readonly Occurrence<F
   );
 
 /** Returns the suppressed failures of both versions, applying each version's own comments, configuration and baseline. */
-export async function silencedFailures(run: VerifyRun, parsed: Parsed, { preview }: LabRun, cwd: string): Promise<ReadonlySet<Failure>> {
-  const now = unreported(run.after, await preview({ root: run.root, occurrences: occurrencesOf(run.after) }));
+export async function silencedFailures(
+  run: VerifyRun,
+  parsed: ParsedArguments,
+  { preview }: LabRun,
+  cwd: string,
+): Promise<ReadonlySet<Failure>> {
+  const now = unreportedFailures(run.after, await preview({ root: run.root, occurrences: occurrencesOf(run.after) }));
   if (now.length === 0) return new Set();
   // If the old commit's configuration or baseline cannot be loaded, treat nothing as suppressed there.
   const former = await findingsAtCommit(run, parsed, cwd).catch((error) =>
     error instanceof CommandFailure ? undefined : Promise.reject(error),
   );
-  return new Set([...now, ...(former ? unreported(run.before, former) : [])]);
+  return new Set([...now, ...(former ? unreportedFailures(run.before, former) : [])]);
 }
 
-function unreported({ checks }: VersionResults, findings: Findings): readonly Failure[] {
+function unreportedFailures({ checks }: VersionResults, findings: Findings): readonly Failure[] {
   const grave = findingsOf(findings).filter(({ finding: { severity } }) => severity === 'error' || severity === 'warning');
   const reported = new Set(
     grave.flatMap(({ finding }) => (finding as LabFinding<Failure, Check>).occurrences.map(({ failure }) => failure)),
@@ -46,9 +51,13 @@ function unreported({ checks }: VersionResults, findings: Findings): readonly Fa
   return checks.flatMap(({ failures }) => failures.filter((failure) => !reported.has(failure)));
 }
 
-async function findingsAtCommit({ root, repository, commit, changed, before }: VerifyRun, parsed: Parsed, cwd: string): Promise<Findings> {
+async function findingsAtCommit(
+  { root, repository, commit, changed, before }: VerifyRun,
+  parsed: ParsedArguments,
+  cwd: string,
+): Promise<Findings> {
   // A baseline can have any name, so every changed file is read.
-  const disk = pastDisk(readCommit({ root: repository, base: commit }, root, changed, '`--against`'), createDisk());
+  const disk = diskAtCommit(readCommit({ root: repository, base: commit }, root, changed, '`--against`'), createDisk());
   const opened = await openWorkspace(cwd, [root], { disk, configuration: parsed.value('config') });
   const asked = { levels: parseLevels(parsed.values('rule'), labRules) };
   const findings = await findingsFrom({ root, occurrences: occurrencesOf(before) }, opened, asked, cwd);
@@ -56,12 +65,12 @@ async function findingsAtCommit({ root, repository, commit, changed, before }: V
   const given = parsed.value('baseline');
   const paths = findings.results.map((result) => result.path);
   const baselineOf = given
-    ? baselineAt(slashed(path.resolve(cwd, given)), opened)
+    ? baselineAt(withForwardSlashes(path.resolve(cwd, given)), opened)
     : await configuredBaselines(opened.workspace, paths, cwd);
-  return withoutKnown(findings, new Map(), baselineOf, [], cwd).findings;
+  return withoutKnownFindings(findings, new Map(), baselineOf, [], cwd).findings;
 }
 
-function baselineAt(file: string, { disk }: RunWorkspace): BaselineOf {
+function baselineAt(file: string, { disk }: RunWorkspace): BaselineLookup {
   const source = disk.read(file);
   const baseline = source.kind === 'text' ? parseBaseline(file, source.text) : undefined;
   return () => (baseline && 'entries' in baseline ? baseline : undefined);

@@ -1,24 +1,24 @@
 /** A verified fix as the Markdown of a bug investigation. It states only what the runs showed. */
 import { homedir, tmpdir } from 'node:os';
-import { bullets, codeSpan, fenced, joinLines, proseMarkdown } from '../../../core/text/markdown';
+import { bullets, codeSpan, fencedCodeLines, joinLines, proseMarkdown } from '../../../core/text/markdown';
 import { mask } from '../../../core/text/mask';
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { Check, Failure, Verdict, VerifyRun } from '../../../lab/verify/result';
 import { describeRuns, timelineLines } from '../drill/text';
 import { relativePath } from '../files/shown-paths';
-import { amountsOf, describeAmounts } from '../lab/text';
+import { countByStatus, describeStatusCounts } from '../lab/text';
 import { stepLines } from '../race/failure';
-import { oneLine, plain } from '../terminal/text';
+import { noColours, oneLine } from '../terminal/text';
 import { changeLines } from './change';
 import { countsOf } from './json';
 import { reasonLines } from './text';
 
-const mostFiles = 20;
+const maxFilesListed = 20;
 
-const fromRoot = (file: string): string => file;
+const keepProjectPath = (file: string): string => file;
 
 /** Returns the race and drill checks of the old commit that had a failure which is now fixed, each with only those failures. */
-export function curedChecks({ before, after }: VerifyRun): readonly Check[] {
+export function fixedChecks({ before, after }: VerifyRun): readonly Check[] {
   return before.checks.flatMap((check) => {
     const remaining = after.checks.find(({ id }) => id === check.id)?.failures ?? check.failures;
     const failures = check.failures.filter(({ rule }) => !remaining.some((failure) => failure.rule === rule));
@@ -27,7 +27,7 @@ export function curedChecks({ before, after }: VerifyRun): readonly Check[] {
 }
 
 /** Replaces machine-specific directories in a line, such as the home directory with `~`. */
-function portable(line: string, { root, repository }: VerifyRun): string {
+function withoutLocalPaths(line: string, { root, repository }: VerifyRun): string {
   const short = { [homedir()]: '~', [tmpdir()]: '$TMPDIR', [repository]: relativePath(root, repository), [root]: '.' };
   const longestFirst = Object.keys(short)
     .filter(({ length }) => length > 1)
@@ -39,32 +39,32 @@ function portable(line: string, { root, repository }: VerifyRun): string {
 }
 
 /** Converts text to one line of Markdown without secrets or local paths. All markup except code spans is escaped. */
-export const sharedProse = (text: string, run: VerifyRun): string => proseMarkdown(portable(mask(oneLine(text)), run));
+export const shareableMarkdown = (text: string, run: VerifyRun): string => proseMarkdown(withoutLocalPaths(mask(oneLine(text)), run));
 
 /** `rootCause` is Markdown. `flags` are the command-line flags that affected the runs. */
 export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: string, flags: string): string {
   const commit = run.commit.slice(0, 10);
-  const prose = (text: string) => sharedProse(text, run);
+  const prose = (text: string) => shareableMarkdown(text, run);
   // Replace the ref with the commit hash: a ref such as HEAD will have moved by the time this is read.
   const pinned = (text: string) =>
     prose(text.replaceAll(` at ${run.ref}`, ` at ${commit}`).replaceAll(` since ${run.ref}`, ` since ${commit}`));
-  const cured = curedChecks(run);
-  const seen = cured.flatMap(({ name, failures }) => failures.map((failure) => ({ name, failure })));
+  const fixed = fixedChecks(run);
+  const seen = fixed.flatMap(({ name, failures }) => failures.map((failure) => ({ name, failure })));
   const examples = seen.filter((each) => each === seen.find(({ failure }) => siteOf(failure) === siteOf(each.failure)));
-  const guards = new Set(cured.flatMap(({ place }) => (place ? codeSpan(portable(place.path, run)) : [])));
-  const diff = changeLines(run).map((line) => portable(line, run));
-  const files = run.changed.slice(0, mostFiles).map((file) => codeSpan(portable(file, run)));
-  const more = run.changed.length > mostFiles ? `, and ${run.changed.length - mostFiles} more` : '';
+  const guards = new Set(fixed.flatMap(({ place }) => (place ? codeSpan(withoutLocalPaths(place.path, run)) : [])));
+  const diff = changeLines(run).map((line) => withoutLocalPaths(line, run));
+  const files = run.changed.slice(0, maxFilesListed).map((file) => codeSpan(withoutLocalPaths(file, run)));
+  const more = run.changed.length > maxFilesListed ? `, and ${run.changed.length - maxFilesListed} more` : '';
   const observed = joinLines([
     '### Symptoms\n',
     ...bullets(seen.map(({ name, failure }) => prose(`“${name}” failed ${conditionsOf(failure)}: ${failure.message}`))),
     '### Evidence\n',
     ...examples.flatMap(({ name, failure }) => [
       `${prose(`“${name}” at commit ${commit}, ${siteOf(failure)}:`)}\n`,
-      ...fenced(
+      ...fencedCodeLines(
         'text',
         evidenceLines(failure)
-          .map((line) => portable(mask(line), run))
+          .map((line) => withoutLocalPaths(mask(line), run))
           .join('\n'),
       ),
     ]),
@@ -72,13 +72,13 @@ export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: s
   const resolved = joinLines([
     '### Fix\n',
     `Changed since ${commit}, and verified together: ${files.join(', ') || 'no file'}${more}.\n`,
-    ...(diff.length > 0 ? fenced('diff', diff.join('\n')) : []),
+    ...(diff.length > 0 ? fencedCodeLines('diff', diff.join('\n')) : []),
     '### Verification\n',
     `${pinned(verdict.conclusion)}\n`,
     ...bullets([
       ...resultLines(run).map(prose),
-      ...reasonLines(verdict, true, fromRoot).map(pinned),
-      `Limits: a pass covers only the calls, schedules and faults that ran${flags && `, with ${codeSpan(portable(mask(flags), run))}`}.`,
+      ...reasonLines(verdict, true, keepProjectPath).map(pinned),
+      `Limits: a pass covers only the calls, schedules and faults that ran${flags && `, with ${codeSpan(withoutLocalPaths(mask(flags), run))}`}.`,
       `Guarded against regression by ${[...guards].join(', ')}.`,
     ]),
   ]);
@@ -88,25 +88,26 @@ export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: s
 const siteOf = ({ rule, place }: Failure): string => `\`${rule}\` in \`${place.path}:${place.line}\``;
 
 const conditionsOf = (failure: Failure): string =>
-  'scenario' in failure ? `in ${describeRuns(failure.runs)}` : `on ${counted(failure.nodes, 'node')}`;
+  'scenario' in failure ? `in ${describeRuns(failure.runs)}` : `on ${countWithNoun(failure.nodes, 'node')}`;
 
 function evidenceLines(failure: Failure): readonly string[] {
-  const steps = 'scenario' in failure ? timelineLines(failure, fromRoot, plain) : stepLines(failure, fromRoot, plain, 120);
+  const steps =
+    'scenario' in failure ? timelineLines(failure, keepProjectPath, noColours) : stepLines(failure, keepProjectPath, noColours, 120);
   const details = 'scenario' in failure ? failure.details : failure.differences;
   return [...steps, '', ...details.map((text) => `  ${oneLine(text)}`)];
 }
 
 function resultLines(run: VerifyRun): readonly string[] {
   const { checks, tests } = run.after;
-  const ids = new Set(curedChecks(run).map(({ id }) => id));
+  const ids = new Set(fixedChecks(run).map(({ id }) => id));
   const others = checks.filter(({ id }) => !ids.has(id));
   const counts = tests && countsOf(tests);
   return [
     ...checks
       .filter(({ id }) => ids.has(id))
-      .map(({ name, status, runs }) => `“${name}” ${status}${runs ? ` in ${counted(runs, 'run')}` : ''}.`),
+      .map(({ name, status, runs }) => `“${name}” ${status}${runs ? ` in ${countWithNoun(runs, 'run')}` : ''}.`),
     ...(others.length > 0
-      ? [`Other scenarios: ${describeAmounts(amountsOf(['passed', 'failed', 'inconclusive', 'skipped'], others))}.`]
+      ? [`Other scenarios: ${describeStatusCounts(countByStatus(['passed', 'failed', 'inconclusive', 'skipped'], others))}.`]
       : []),
     counts ? `\`mix test\`: ${counts.passed} passed, ${counts.failed} failed.` : '`mix test` did not run.',
   ];

@@ -1,13 +1,13 @@
 /** The JSON report of `netsplit verify`: that of `check`, plus the verdict and both versions' results. See docs/verify.md. */
 import type { Check, Suite, Verdict, VerifyRun } from '../../../lab/verify/result';
 import { jsonFailure as jsonDrillFailure } from '../drill/json';
-import type { Shown } from '../files/shown-paths';
+import type { PathFormatter } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
 import type { Report } from '../output/report';
 import { jsonFailure as jsonRaceFailure } from '../race/failure';
 
-export function jsonVerify(report: Report, run: VerifyRun, { verdict, conclusion, reasons }: Verdict, shown: Shown): object {
+export function jsonVerify(report: Report, run: VerifyRun, { verdict, conclusion, reasons }: Verdict, shown: PathFormatter): object {
   const { ref, commit, isReused, changed, before, after, stopped } = run;
   const former = new Map(before.checks.map((check) => [check.id, jsonResult(check, shown)]));
   return {
@@ -27,7 +27,7 @@ export function jsonVerify(report: Report, run: VerifyRun, { verdict, conclusion
   };
 }
 
-function jsonResult({ status, reason, runs, failures }: Check, shown: Shown): object {
+function jsonResult({ status, reason, runs, failures }: Check, shown: PathFormatter): object {
   return {
     status,
     reason,

@@ -5,22 +5,32 @@ import { ownFlags as drillFlags, readOverrides } from '../drill/options';
 import { Failure } from '../failure';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles, readRunOptions, sharedLabFlags } from '../lab/flags';
-import { type Flags, type Parsed, requireWith } from '../options/arguments';
+import { type Flags, type ParsedArguments, requireCompanionFlag } from '../options/arguments';
 import { ownFlags as raceFlags, readRaceOptions } from '../race/options';
 
-const only = (flags: Flags, names: readonly string[]): Flags =>
+const pickFlags = (flags: Flags, names: readonly string[]): Flags =>
   Object.fromEntries(Object.entries(flags).filter(([name]) => names.includes(name)));
 
 export const runFlags: Flags = {
-  ...only(raceFlags, ['no-crashes', 'ignore', 'accept', 'pause-in', 'switches', 'call-timeout', 'max-steps', 'max-schedules', 'max-rows']),
-  ...only(drillFlags, ['scenario', 'split', 'console-name', 'settle', 'serial']),
+  ...pickFlags(raceFlags, [
+    'no-crashes',
+    'ignore',
+    'accept',
+    'pause-in',
+    'switches',
+    'call-timeout',
+    'max-steps',
+    'max-schedules',
+    'max-rows',
+  ]),
+  ...pickFlags(drillFlags, ['scenario', 'split', 'console-name', 'settle', 'serial']),
   nodes: { value: 'N', help: 'nodes in each drill; without drill files, in each race' },
   repeat: { value: 'N', help: 'run each drill this often (default and minimum: 3)' },
   ...bootFlags,
 };
 
 /** The flags of `race` and `drill` that `verify` needs to see the same failure. */
-export const repeatedFlags: Flags = { ...runFlags, ...only(sharedLabFlags, ['project', 'config']) };
+export const reproductionFlags: Flags = { ...runFlags, ...pickFlags(sharedLabFlags, ['project', 'config']) };
 
 export const verifyFlags: Flags = {
   against: { value: 'REF', help: 'the commit that has the bug (default: HEAD)' },
@@ -35,14 +45,14 @@ export const verifyFlags: Flags = {
   'fail-on': { value: 'SEVERITY', help: 'never: exit with 0 in place of 1; no severity changes the verdict' },
 };
 
-type Asked = Omit<VerifyOptions, 'cwd' | 'env' | 'cache' | 'bundle' | 'onEvent'>;
+type OptionsFromFlags = Omit<VerifyOptions, 'cwd' | 'env' | 'cache' | 'bundle' | 'onEvent'>;
 
-export function readVerifyOptions(parsed: Parsed, labRun: LabRun, cwd: string): Asked {
-  requireWith(parsed, 'root-cause', ['write']);
+export function readVerifyOptions(parsed: ParsedArguments, labRun: LabRun, cwd: string): OptionsFromFlags {
+  requireCompanionFlag(parsed, 'root-cause', ['write']);
   const ref = parsed.value('against') ?? 'HEAD';
   if (ref.trim() === '') throw new Failure('`--against` needs a git ref, such as `--against origin/main`.');
   const { races, drills } = filesOf(parsed, labRun, cwd);
-  const withoutNodes: Parsed = { ...parsed, value: (flag) => (flag === 'nodes' ? undefined : parsed.value(flag)) };
+  const withoutNodes: ParsedArguments = { ...parsed, value: (flag) => (flag === 'nodes' ? undefined : parsed.value(flag)) };
   const { overrides = {}, ignore = [], pauseIn = [], crashes = true } = readRaceOptions(drills.length > 0 ? withoutNodes : parsed);
   return {
     ...readRunOptions(parsed),
@@ -57,7 +67,7 @@ export function readVerifyOptions(parsed: Parsed, labRun: LabRun, cwd: string): 
   };
 }
 
-function filesOf(parsed: Parsed, { lab, project, noteMisnamed }: LabRun, cwd: string): Pick<Asked, 'races' | 'drills'> {
+function filesOf(parsed: ParsedArguments, { lab, project, noteMisnamed }: LabRun, cwd: string): Pick<OptionsFromFlags, 'races' | 'drills'> {
   const root = project.requireRoot();
   const { positionals } = parsed;
   const named = positionals.flatMap((argument) =>

@@ -1,20 +1,20 @@
 /** `netsplit verify --write`: keeps one entry for each fixed bug in the knowledge base. */
 import path from 'node:path';
 import { checksum } from '../../../core/text/checksum';
-import { editable, knowledgeBases, sectionsOf } from '../../../design/shared/learnings';
+import { editableRegion, knowledgeBases, sectionsOf } from '../../../design/shared/learnings';
 import type { Check, Verdict, VerifyRun } from '../../../lab/verify/result';
 import type { KnowledgeBase } from '../design/knowledge-base';
 import { Failure } from '../failure';
 import { gitRecords } from '../git/run-git';
-import { wordsOf } from '../lab/next-command';
-import type { Parsed } from '../options/arguments';
-import { quoted } from '../terminal/text';
-import { curedChecks, investigationBody, sharedProse } from './investigation';
+import { flagsToArguments } from '../lab/next-command';
+import type { ParsedArguments } from '../options/arguments';
+import { shellQuote } from '../terminal/text';
+import { fixedChecks, investigationBody, shareableMarkdown } from './investigation';
 import { runFlags } from './options';
 
 const placeholder = '_To be completed: the runs show what failed, not why._';
 
-export interface Recording {
+export interface RecordOutcome {
   /** The file that has the entry, relative to the working directory. */
   readonly recorded?: string;
   /** Why nothing was written, as a sentence. */
@@ -30,7 +30,7 @@ export function withoutKnowledgeBase(run: VerifyRun, base: KnowledgeBase | undef
 /**
  * Records a verified fix in the knowledge base. A write error is returned rather than thrown, so that a long run still reports its verdict.
  */
-export function record(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parsed: Parsed): Recording {
+export function recordVerifiedFix(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parsed: ParsedArguments): RecordOutcome {
   if (verdict.verdict !== 'fixed') return { notRecorded: `Nothing was written to ${base.shown}: only a verified fix is recorded.` };
   try {
     writeEntry(run, verdict, base, parsed);
@@ -41,8 +41,8 @@ export function record(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, pa
   }
 }
 
-function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parsed: Parsed): void {
-  const guards = new Map(curedChecks(run).map((check) => [`${check.place?.path} ${titleOf(check)}`, titleOf(check)]));
+function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parsed: ParsedArguments): void {
+  const guards = new Map(fixedChecks(run).map((check) => [`${check.place?.path} ${titleOf(check)}`, titleOf(check)]));
   const prefix = `investigation/fix/${checksum([...guards.keys()].sort().join('\n'))}/`;
   const earlier = sectionsOf(base.read()).find(({ id }) => id.startsWith(prefix) && hasSameCode(id.slice(prefix.length), run));
   if (earlier && !earlier.intact)
@@ -53,12 +53,12 @@ function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parse
     .value('root-cause')
     ?.trim()
     .split(/\n\s*\n/);
-  const given = paragraphs?.map((text) => sharedProse(text, run).trim().replace(/^[-+]/, '\\$&')).join('\n\n');
-  const flags = wordsOf(parsed, runFlags).map(quoted).join(' ');
+  const given = paragraphs?.map((text) => shareableMarkdown(text, run).trim().replace(/^[-+]/, '\\$&')).join('\n\n');
+  const flags = flagsToArguments(parsed, runFlags).map(shellQuote).join(' ');
   base.write({
     id: earlier?.id ?? prefix + run.commit.slice(0, 12),
-    heading: `## Bug investigation: ${sharedProse([...new Set(guards.values())].slice(0, 3).join('; '), run)}`,
-    body: investigationBody(run, verdict, editable(given, placeholder, earlier?.content), flags),
+    heading: `## Bug investigation: ${shareableMarkdown([...new Set(guards.values())].slice(0, 3).join('; '), run)}`,
+    body: investigationBody(run, verdict, editableRegion(given, placeholder, earlier?.content), flags),
   });
 }
 

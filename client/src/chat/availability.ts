@@ -5,20 +5,20 @@ export const openChatCommand = 'workbench.action.chat.open';
 const disablingSetting = 'chat.disableAIFeatures';
 
 let hasCommand = false;
-const changed = new EventEmitter<void>();
+const chatChangeEmitter = new EventEmitter<void>();
 
-export const onDidChangeChat = changed.event;
+export const onDidChangeChat = chatChangeEmitter.event;
 
 export const hasChat = (): boolean => hasCommand && workspace.getConfiguration().get(disablingSetting) !== true;
 
 export function watchChat(): Disposable {
   async function refresh(): Promise<void> {
     hasCommand = (await commands.getCommands(true)).includes(openChatCommand);
-    changed.fire();
+    chatChangeEmitter.fire();
   }
   void refresh();
   return Disposable.from(
-    changed,
+    chatChangeEmitter,
     workspace.onDidChangeConfiguration((change) => change.affectsConfiguration(disablingSetting) && refresh()),
   );
 }

@@ -13,12 +13,12 @@ import {
 } from 'vscode';
 import { hasChat, openChatCommand, watchChat } from './availability';
 import { promptFor } from './prompt';
-import { ruleOf, type Subject, subjectOfDiagnostic } from './subjects';
+import { type InvestigationSubject, ruleOf, subjectOfDiagnostic } from './subjects';
 
 const investigateCommand = '_netsplit.investigateInChat';
 
 /** Each open panel registers a callback here, which returns its failures while it is the active panel. */
-export const pageSubjects = new Set<() => readonly Subject[]>();
+export const panelSubjectProviders = new Set<() => readonly InvestigationSubject[]>();
 
 export function registerChat(): Disposable {
   return Disposable.from(
@@ -28,7 +28,7 @@ export function registerChat(): Disposable {
   );
 }
 
-export async function openInChat(subjects: readonly Subject[]): Promise<void> {
+export async function openInChat(subjects: readonly InvestigationSubject[]): Promise<void> {
   // Without `isPartialQuery`, VS Code would submit the prompt immediately.
   await commands.executeCommand(openChatCommand, { query: await promptFor(subjects), isPartialQuery: true });
 }
@@ -52,7 +52,7 @@ export function investigateActions(uri: Uri, diagnostics: readonly Diagnostic[])
 }
 
 async function copyPrompt(): Promise<void> {
-  const onPage = [...pageSubjects].flatMap((subjectsOf) => subjectsOf());
+  const onPage = [...panelSubjectProviders].flatMap((subjectsOf) => subjectsOf());
   const subjects = onPage.length > 0 ? onPage : subjectsAtCursor();
   await env.clipboard.writeText(await promptFor(subjects));
   void window.showInformationMessage(
@@ -62,7 +62,7 @@ async function copyPrompt(): Promise<void> {
   );
 }
 
-function subjectsAtCursor(): readonly Subject[] {
+function subjectsAtCursor(): readonly InvestigationSubject[] {
   if (!window.activeTextEditor) return [];
   const { document, selection } = window.activeTextEditor;
   return languages

@@ -12,7 +12,7 @@ export interface Evidence {
   readonly place?: { readonly uri: Uri; readonly line: number };
 }
 
-export interface Subject {
+export interface InvestigationSubject {
   readonly rule: string;
   /** Whether a race or drill reproduced the problem. False for a static finding of `check`. */
   readonly isReproduced: boolean;
@@ -22,7 +22,7 @@ export interface Subject {
 
 export const ruleOf = ({ code }: Diagnostic): string => String(typeof code === 'object' ? code.value : code);
 
-export function subjectOfDiagnostic(uri: Uri, diagnostic: Diagnostic): Subject {
+export function subjectOfDiagnostic(uri: Uri, diagnostic: Diagnostic): InvestigationSubject {
   const { message, range, source, relatedInformation = [] } = diagnostic;
   const rule = ruleOf(diagnostic);
   const evidence = [{ message: `[${rule}] ${message}`, location: { uri, range } }, ...relatedInformation].map(({ message, location }) => ({
@@ -37,7 +37,7 @@ const evidenceIn =
   (text: string, { path, line = 1 }: Partial<Place> = {}): Evidence =>
     path === undefined ? { text } : { text, place: { uri: Uri.joinPath(Uri.parse(root, true), path), line } };
 
-export function subjectsOfRace({ root, scenario, failure, isTwoNodes }: ShownRace): readonly Subject[] {
+export function subjectsOfRace({ root, scenario, failure, isTwoNodes }: ShownRace): readonly InvestigationSubject[] {
   if (!failure) return [];
   const at = evidenceIn(root);
   const { rule, message, calls, steps, isRetry, store, differences, confirms = [], sameCause = [] } = failure;
@@ -56,7 +56,7 @@ export function subjectsOfRace({ root, scenario, failure, isTwoNodes }: ShownRac
   return [{ rule, isReproduced: true, evidence }];
 }
 
-export function subjectsOfDrill({ root, picture }: ShownDrill): readonly Subject[] {
+export function subjectsOfDrill({ root, picture }: ShownDrill): readonly InvestigationSubject[] {
   const at = evidenceIn(root);
   const deploy = picture.from === undefined ? '' : `, deployed from ${picture.from}`;
   return errorsFirst(picture).map(({ rule, message, place, scenario, steps, details, possibleCauses = [] }) => ({

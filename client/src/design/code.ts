@@ -1,7 +1,7 @@
 /** Adds a decision's generated code to the project. New and changed files are previewed and applied together. */
 import { type Memento, Uri, window } from 'vscode';
-import { bullets, codeSpan, joinLines, numbered, proseMarkdown } from '../../../core/text/markdown';
-import { counted } from '../../../core/text/words';
+import { bullets, codeSpan, joinLines, numberedList, proseMarkdown } from '../../../core/text/markdown';
+import { countWithNoun } from '../../../core/text/words';
 import { changesFor, conflictIn } from '../../../design/code/changes';
 import { dependencyText } from '../../../design/code/mix-file';
 import type { Code, ProjectFacts } from '../../../design/code/types';
@@ -12,7 +12,7 @@ import { chooseFolder } from '../folders';
 import type { Outcome } from '../knowledge-base';
 import { offerEdits } from './edits';
 import { showNextSteps } from './next-steps';
-import { isMisread, mixFolder, projectOf, textOf } from './project';
+import { hasDecodingErrors, mixFolder, projectOf, textOf } from './project';
 
 /** The key under which the workspace remembers the project's state before this code was applied, for saving the decision later. */
 export function stateKey({ app }: ProjectFacts, { module }: Code): string {
@@ -36,7 +36,8 @@ export async function createFiles(decision: Decision, memory: Memento, root?: Ur
 
   const { created, edited, differing } = changes;
   for (const { path, before } of edited)
-    if (await isMisread(uriOf(path), before)) return { done: false, text: `Nothing was created: ${path} is not UTF-8. Save it as UTF-8.` };
+    if (await hasDecodingErrors(uriOf(path), before))
+      return { done: false, text: `Nothing was created: ${path} is not UTF-8. Save it as UTF-8.` };
   const paths = (files: readonly { readonly path: string }[]) => files.map(({ path }) => path).join(', ');
   const unlisted = project.files.has('mix.exs') ? [] : code.dependencies;
   const notes = [
@@ -48,7 +49,7 @@ export async function createFiles(decision: Decision, memory: Memento, root?: Ur
   const steps = joinLines([
     ...section(1, 'Next steps', [proseMarkdown(selected.sentence), '']),
     ...section(2, 'Before you run it', bullets(notes.map(proseMarkdown))),
-    ...section(2, 'Implementation', numbered(selected.steps.map(proseMarkdown))),
+    ...section(2, 'Implementation', numberedList(selected.steps.map(proseMarkdown))),
     ...section(2, 'Files', bullets(code.files.map(({ path, what }) => `${codeSpan(path)}: ${proseMarkdown(what)}`))),
   ]);
   const finish = async (text: string): Promise<undefined> => {
@@ -56,7 +57,7 @@ export async function createFiles(decision: Decision, memory: Memento, root?: Ur
     void window.showInformationMessage(text, 'Show Next Steps').then((choice) => choice && showNextSteps(steps));
   };
   if (edits.length === 0) return finish('The files already exist.');
-  const amount = `${counted(created.length, 'new file')}${edited.length > 0 ? ` and changes to ${counted(edited.length, 'file')}` : ''}`;
+  const amount = `${countWithNoun(created.length, 'new file')}${edited.length > 0 ? ` and changes to ${countWithNoun(edited.length, 'file')}` : ''}`;
   offerEdits({
     folder,
     edits,

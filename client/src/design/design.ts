@@ -3,23 +3,23 @@ import { type ExtensionContext, Uri, type WorkspaceFolder, window, workspace } f
 import { readAnswers } from '../../../design/decide/answers';
 import { kindQuestion } from '../../../design/decide/decide';
 import { answersOfInterview } from '../../../design/decide/format1/read';
-import { generalQuestions, offeredKinds } from '../../../design/decide/kind-search';
+import { fallbackKind, offeredKinds } from '../../../design/decide/kind-search';
 import { isMapping } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
-import type { Choice } from '../../../design/show/choice';
+import type { SavedChoice } from '../../../design/show/choice';
 import { reopen } from '../../../design/show/reopen';
 import { titleOf } from '../../../design/show/report';
 import { savedDecisions } from '../../../design/show/saved';
 import { openDesignPage } from '../design-page';
 import { exists } from '../folders';
 import { knowledgeBaseOf, knowledgeBaseText } from '../knowledge-base';
-import { projectNamed, projectOf } from './project';
-import { askBySearch, type Item, separator } from './quick-input';
+import { parseProjectUri, projectOf } from './project';
+import { askBySearch, type PickItem, separator } from './quick-input';
 
 /** A row of the picker: a use case, or earlier answers. */
-interface Start {
+interface WizardStart {
   readonly situation: Situation;
-  readonly saved?: { readonly choice: Choice | undefined; readonly folder: WorkspaceFolder };
+  readonly saved?: { readonly choice: SavedChoice | undefined; readonly folder: WorkspaceFolder };
 }
 
 /**
@@ -29,11 +29,12 @@ interface Start {
 export async function design(context: ExtensionContext, argument?: unknown): Promise<void> {
   const { answers = argument, page, project } = isMapping(argument) ? argument : {};
   const given = readAnswers(answers ?? {}).situations.filter(({ kind }) => kind !== undefined || page === true);
-  const starts: readonly (Start | undefined)[] = given.length > 0 ? given.map((situation) => ({ situation })) : [await askWhat(context)];
-  for (const start of starts) if (start) await open(context, start, projectNamed(project));
+  const starts: readonly (WizardStart | undefined)[] =
+    given.length > 0 ? given.map((situation) => ({ situation })) : [await pickWizardStart(context)];
+  for (const start of starts) if (start) await openWizard(context, start, parseProjectUri(project));
 }
 
-async function open(context: ExtensionContext, { situation, saved }: Start, named: Uri | undefined): Promise<void> {
+async function openWizard(context: ExtensionContext, { situation, saved }: WizardStart, named: Uri | undefined): Promise<void> {
   if (!saved) return openDesignPage(context, situation, named);
   const { choice, folder } = saved;
   const root = named ?? ((await exists(Uri.joinPath(folder.uri, 'mix.exs'))) ? folder.uri : undefined);
@@ -47,7 +48,7 @@ async function open(context: ExtensionContext, { situation, saved }: Start, name
   void window.showWarningMessage(notice ?? '', 'Decide Again').then((again) => again && openDesignPage(context, situation, root));
 }
 
-async function askWhat(context: ExtensionContext): Promise<Start | undefined> {
+async function pickWizardStart(context: ExtensionContext): Promise<WizardStart | undefined> {
   const unsaved = readAnswers(answersOfInterview(context.workspaceState.get('netsplit.design.interview')) ?? {}).situations;
   const saved = [
     ...itemsOf(await savedStarts()),
@@ -58,18 +59,20 @@ async function askWhat(context: ExtensionContext): Promise<Start | undefined> {
   ];
   return askBySearch(`${kindQuestion.text} For example: inventory, offline, singleton, cron, Raft`, (query) => {
     const offered = offeredKinds(query);
-    const kinds = offered.map(({ id, text, detail }): Item<Start> => ({ label: text, detail, value: { situation: { kind: id } } }));
+    const kinds = offered.map(
+      ({ id, text, detail }): PickItem<WizardStart> => ({ label: text, detail, value: { situation: { kind: id } } }),
+    );
     const matching = saved.filter(({ value: { situation } }) =>
       `${situation.design ?? ''} ${titleOf(situation)}`.toLowerCase().includes(query.trim().toLowerCase()),
     );
     if (matching.length === 0) return kinds;
     const useCases =
-      offered.includes(generalQuestions) && query.trim() !== '' ? [] : [separator<Start>('New decision', { situation: {} }), ...kinds];
-    return [separator<Start>('Saved decisions', { situation: {} }), ...matching, ...useCases];
+      offered.includes(fallbackKind) && query.trim() !== '' ? [] : [separator<WizardStart>('New decision', { situation: {} }), ...kinds];
+    return [separator<WizardStart>('Saved decisions', { situation: {} }), ...matching, ...useCases];
   });
 }
 
-async function savedStarts(): Promise<readonly Start[]> {
+async function savedStarts(): Promise<readonly WizardStart[]> {
   const inFolders = (workspace.workspaceFolders ?? []).map(async (folder) => {
     // Ignore an unreadable knowledge base here. The error is reported on saving to it.
     const text = await knowledgeBaseText(folder).catch(() => undefined);
@@ -80,7 +83,7 @@ async function savedStarts(): Promise<readonly Start[]> {
   return (await Promise.all(inFolders)).flat();
 }
 
-function itemsOf(starts: readonly Start[]): readonly Item<Start>[] {
+function itemsOf(starts: readonly WizardStart[]): readonly PickItem<WizardStart>[] {
   return starts
     .filter(({ situation }) => situation.kind !== undefined)
     .map((value) => ({ label: `$(law) ${titleOf(value.situation)}`, description: value.situation.design ?? '', value }));

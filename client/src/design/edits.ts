@@ -15,7 +15,7 @@ import {
 import { difference } from '../../../core/text/positions';
 import { exists } from '../folders';
 import type { Outcome } from '../knowledge-base';
-import { tell } from './outcome';
+import { showOutcome } from './outcome';
 import { textOf } from './project';
 
 interface Edit {
@@ -25,7 +25,7 @@ interface Edit {
   readonly text: string;
 }
 
-export interface Offer {
+export interface ProposedChanges {
   readonly folder: Uri;
   readonly edits: readonly Edit[];
   /** Completes the status bar label “Apply …”. */
@@ -41,8 +41,8 @@ const applyCommand = 'netsplit.applyProposedChanges';
 const reviewTitle = 'Proposed Changes';
 
 /** The changes being previewed. A new preview replaces them. */
-let pending: { readonly offer: Offer; readonly resources: Disposable[] } | undefined;
-let offers = 0;
+let pendingPreview: { readonly proposal: ProposedChanges; readonly resources: Disposable[] } | undefined;
+let latestPreviewId = 0;
 
 /** Registers the buttons in the preview's title bar. A notification would hide before the diffs are read, and cannot be withdrawn. */
 export function registerProposedChanges(): Disposable {
@@ -53,18 +53,18 @@ export function registerProposedChanges(): Disposable {
 }
 
 /** Opens the diffs. The changes stay pending until they are applied or the preview is closed. */
-export function offerEdits(offer: Offer): void {
-  void preview(offer).catch((error: Error) => tell({ done: false, text: error.message }));
+export function offerEdits(proposal: ProposedChanges): void {
+  void preview(proposal).catch((error: Error) => showOutcome({ done: false, text: error.message }));
 }
 
-async function preview(offer: Offer): Promise<void> {
-  const id = ++offers;
+async function preview(proposal: ProposedChanges): Promise<void> {
+  const id = ++latestPreviewId;
   await discard();
   // If a file has changed since the edits were computed, applying them would undo that change.
-  const changed = await changedSince(offer);
-  if (id !== offers) return;
-  if (changed.length > 0) return tell(refusal(changed, offer.again));
-  const { folder, edits } = offer;
+  const changed = await stalePaths(proposal);
+  if (id !== latestPreviewId) return;
+  if (changed.length > 0) return showOutcome(staleFilesOutcome(changed, proposal.again));
+  const { folder, edits } = proposal;
   const proposed = (path: string) => Uri.joinPath(folder, path).with({ scheme, query: String(id) });
   const resources = [
     workspace.registerTextDocumentContentProvider(scheme, {
@@ -72,7 +72,7 @@ async function preview(offer: Offer): Promise<void> {
     }),
     window.tabGroups.onDidChangeTabs(({ closed }) => (closed.some(isPreview) && previews().length === 0 ? discard() : updateTitleBar())),
   ];
-  pending = { offer, resources };
+  pendingPreview = { proposal, resources };
   const diffs = edits.map(({ path, before }) => {
     const file = Uri.joinPath(folder, path);
     return [file, before === undefined ? undefined : file, proposed(path)];
@@ -80,7 +80,7 @@ async function preview(offer: Offer): Promise<void> {
   await commands.executeCommand('vscode.changes', reviewTitle, diffs);
   // Otherwise the next file that the user opens would replace the tab.
   await commands.executeCommand('workbench.action.keepEditor');
-  if (pending?.offer === offer) resources.push(statusButton(offer));
+  if (pendingPreview?.proposal === proposal) resources.push(statusButton(proposal));
   updateTitleBar();
 }
 
@@ -92,12 +92,12 @@ function updateTitleBar(): void {
   void commands.executeCommand(
     'setContext',
     'netsplit.showsProposedChanges',
-    pending !== undefined && previews().some(({ isActive }) => isActive),
+    pendingPreview !== undefined && previews().some(({ isActive }) => isActive),
   );
 }
 
 /** Adds an Apply button to the status bar, which stays visible while the user reads another file. */
-function statusButton({ name, edits }: Offer): Disposable {
+function statusButton({ name, edits }: ProposedChanges): Disposable {
   const button = window.createStatusBarItem();
   button.text = `$(check) Apply ${name}`;
   button.tooltip = `Netsplit: change and save ${edits.map(({ path }) => path).join(', ')}`;
@@ -108,41 +108,43 @@ function statusButton({ name, edits }: Offer): Disposable {
 }
 
 async function discard(): Promise<void> {
-  for (const resource of pending?.resources ?? []) resource.dispose();
-  pending = undefined;
+  for (const resource of pendingPreview?.resources ?? []) resource.dispose();
+  pendingPreview = undefined;
   updateTitleBar();
   await window.tabGroups.close(previews().filter(({ isDirty }) => !isDirty));
 }
 
 async function apply(): Promise<void> {
-  if (!pending) return;
-  const { offer } = pending;
+  if (!pendingPreview) return;
+  const { proposal } = pendingPreview;
   await discard();
-  await tell(await applied(offer).catch((error: Error) => ({ done: false, text: error.message })));
+  await showOutcome(await applyAndSave(proposal).catch((error: Error) => ({ done: false, text: error.message })));
 }
 
 /** VS Code gives a document uniform line endings, even if the file on disk mixes them. */
-const withEndings = (text: string, ending: string): string => text.replace(/\r?\n/g, ending);
+const withLineEndings = (text: string, ending: string): string => text.replace(/\r?\n/g, ending);
 
 /** Returns the paths of the files whose current text, saved or not, is neither the edit's `before` nor its result. */
-async function changedSince({ folder, edits }: Offer): Promise<readonly string[]> {
+async function stalePaths({ folder, edits }: ProposedChanges): Promise<readonly string[]> {
   const changed = await Promise.all(
     edits.map(async ({ path, before, text }) => {
-      const [now, ...expected] = [await textOf(Uri.joinPath(folder, path)), before, text].map((each) => each && withEndings(each, '\n'));
+      const [now, ...expected] = [await textOf(Uri.joinPath(folder, path)), before, text].map(
+        (each) => each && withLineEndings(each, '\n'),
+      );
       return expected.includes(now) ? [] : [path];
     }),
   );
   return changed.flat();
 }
 
-function refusal(changed: readonly string[], again: string): Outcome {
+function staleFilesOutcome(changed: readonly string[], again: string): Outcome {
   return { done: false, text: `Nothing was applied, because ${changed.join(', ')} changed in the meantime. Choose ${again} again.` };
 }
 
-async function applied(offer: Offer): Promise<Outcome | undefined> {
-  const { folder, edits } = offer;
-  const changed = await changedSince(offer);
-  if (changed.length > 0) return refusal(changed, offer.again);
+async function applyAndSave(proposal: ProposedChanges): Promise<Outcome | undefined> {
+  const { folder, edits } = proposal;
+  const changed = await stalePaths(proposal);
+  if (changed.length > 0) return staleFilesOutcome(changed, proposal.again);
   const change = new WorkspaceEdit();
   const documents: TextDocument[] = [];
   for (const { path, text } of edits) {
@@ -152,7 +154,7 @@ async function applied(offer: Offer): Promise<Outcome | undefined> {
       continue;
     }
     const document = await workspace.openTextDocument(uri);
-    const { range, newText } = difference(document.getText(), withEndings(text, document.eol === EndOfLine.CRLF ? '\r\n' : '\n'));
+    const { range, newText } = difference(document.getText(), withLineEndings(text, document.eol === EndOfLine.CRLF ? '\r\n' : '\n'));
     change.replace(uri, new Range(document.positionAt(range.start), document.positionAt(range.end)), newText);
     documents.push(document);
   }
@@ -160,5 +162,5 @@ async function applied(offer: Offer): Promise<Outcome | undefined> {
   await Promise.all(documents.map((document) => document.save()));
   const unsaved = documents.filter(({ isDirty }) => isDirty).map(({ uri }) => workspace.asRelativePath(uri));
   if (unsaved.length > 0) return { done: false, text: `Applied the changes, but could not save ${unsaved.join(', ')}.` };
-  return offer.onApplied();
+  return proposal.onApplied();
 }

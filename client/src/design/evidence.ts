@@ -3,10 +3,10 @@ import { CancellationError, ProgressLocation, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { type Evidence, type EvidenceParams, evidence } from '../../../core/workspace/protocol';
 import type { FindingFacts, RuleFacts } from '../../../doctor/gotcha';
-import { tell } from './outcome';
+import { showOutcome } from './outcome';
 
 /** A finding with the file that it is in. */
-export interface Found {
+export interface FindingInFile {
   readonly facts: FindingFacts;
   readonly uri: string;
 }
@@ -19,7 +19,7 @@ export async function findEvidence(
   client: BaseLanguageClient,
   rules: readonly string[],
   files?: readonly string[],
-): Promise<{ readonly rules: readonly RuleFacts[]; readonly found: readonly Found[] } | undefined> {
+): Promise<{ readonly rules: readonly RuleFacts[]; readonly found: readonly FindingInFile[] } | undefined> {
   const params: EvidenceParams = { rules, ...filesOf(files) };
   const progress = { location: ProgressLocation.Notification, title: 'Looking for related findings', cancellable: true };
   try {
@@ -30,7 +30,7 @@ export async function findEvidence(
     });
     if (!answer) return undefined;
     const byId = new Map(answer.rules.map((rule) => [rule.id, rule]));
-    const found = answer.findings.flatMap(({ rule: id, uri, ...facts }): Found[] => {
+    const found = answer.findings.flatMap(({ rule: id, uri, ...facts }): FindingInFile[] => {
       const rule = byId.get(id);
       return rule ? [{ facts: { ...facts, rule }, uri }] : [];
     });
@@ -38,7 +38,7 @@ export async function findEvidence(
   } catch (error) {
     if (!(error instanceof CancellationError)) {
       const why = error instanceof Error ? error.message : String(error);
-      void tell({ done: false, text: `Could not run the rules: ${why} See the log for details.` });
+      void showOutcome({ done: false, text: `Could not run the rules: ${why} See the log for details.` });
     }
     return undefined;
   }

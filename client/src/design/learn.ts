@@ -5,8 +5,8 @@ import { gotchaOfFinding, gotchaOfRule } from '../../../doctor/gotcha';
 import { saveSection } from '../knowledge-base';
 import { rulesOf } from '../pages';
 import { findEvidence } from './evidence';
-import { tell } from './outcome';
-import { askOne, type Item, separator } from './quick-input';
+import { showOutcome } from './outcome';
+import { askOne, type PickItem, separator } from './quick-input';
 
 /** The command's optional argument, which skips the picker: a rule and, optionally, the location of one of its findings. */
 export interface LearnArgument {
@@ -21,18 +21,18 @@ export interface LearnArgument {
 export async function learn(context: ExtensionContext, client: BaseLanguageClient, argument?: unknown): Promise<void> {
   const chosen = isLearnArgument(argument)
     ? argument
-    : await askOne('Pick a lesson to save to the project’s knowledge base.', lessons(context));
+    : await askOne('Pick a lesson to save to the project’s knowledge base.', lessonPickItems(context));
   if (!chosen) return;
   const { rule: id, uri, line } = chosen;
   const looked = await findEvidence(client, [id], uri === undefined ? [] : [uri]);
   if (!looked) return;
   const [rule] = looked.rules;
-  if (!rule) return tell({ done: false, text: `Netsplit has no rule named ${id}.` });
-  if (uri === undefined) return tell(await saveSection(gotchaOfRule(rule)));
+  if (!rule) return showOutcome({ done: false, text: `Netsplit has no rule named ${id}.` });
+  if (uri === undefined) return showOutcome(await saveSection(gotchaOfRule(rule)));
   const found = looked.found.find(({ facts }) => line === undefined || facts.line === line);
   if (!found)
-    return tell({ done: false, text: `${id} no longer has a finding ${line === undefined ? 'in this file' : `on line ${line}`}.` });
-  return tell(await saveSection(gotchaOfFinding(found.facts)));
+    return showOutcome({ done: false, text: `${id} no longer has a finding ${line === undefined ? 'in this file' : `on line ${line}`}.` });
+  return showOutcome(await saveSection(gotchaOfFinding(found.facts)));
 }
 
 function isLearnArgument(value: unknown): value is LearnArgument {
@@ -40,7 +40,7 @@ function isLearnArgument(value: unknown): value is LearnArgument {
 }
 
 /** The findings of the active file, those under the caret first, then every rule. */
-function lessons(context: ExtensionContext): readonly Item<LearnArgument>[] {
+function lessonPickItems(context: ExtensionContext): readonly PickItem<LearnArgument>[] {
   const editor = window.activeTextEditor;
   const rules = rulesOf(context).map(({ id, summary }) => ({ label: id, detail: summary, value: { rule: id } }));
   const here = editor ? languages.getDiagnostics(editor.document.uri).filter(({ source }) => source === 'netsplit') : [];
@@ -54,7 +54,7 @@ function lessons(context: ExtensionContext): readonly Item<LearnArgument>[] {
   ];
 }
 
-function findingItem({ code, message, range }: Diagnostic, uri: Uri): Item<LearnArgument> {
+function findingItem({ code, message, range }: Diagnostic, uri: Uri): PickItem<LearnArgument> {
   const rule = String(typeof code === 'object' ? code.value : code);
   const line = range.start.line + 1;
   return { label: message, description: `line ${line}`, detail: rule, value: { rule, line, uri: uri.toString() } };

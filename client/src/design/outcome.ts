@@ -2,7 +2,7 @@ import { window } from 'vscode';
 import type { Outcome } from '../knowledge-base';
 
 /** Shows the outcome, if any, as a notification, with an Open button if it has a file. Does not wait for the user to close it. */
-export async function tell(outcome: Outcome | undefined): Promise<void> {
+export async function showOutcome(outcome: Outcome | undefined): Promise<void> {
   if (!outcome) return;
   const { done, text, file } = outcome;
   const show = done ? window.showInformationMessage : window.showErrorMessage;

@@ -36,13 +36,13 @@ export async function mixFolder(): Promise<Uri | undefined> {
  * Parses a project folder's URI from a command argument or a restored page. Returns undefined if it is outside the workspace, because files
  * will be created in it.
  */
-export function projectNamed(uri: unknown): Uri | undefined {
+export function parseProjectUri(uri: unknown): Uri | undefined {
   const root = typeof uri === 'string' ? Uri.joinPath(Uri.parse(uri), '.') : undefined;
   return root && workspace.getWorkspaceFolder(root) && root;
 }
 
 /** Whether the editor could not decode a file, so that saving it would replace some of its characters. */
-export async function isMisread(file: Uri, text: string): Promise<boolean> {
+export async function hasDecodingErrors(file: Uri, text: string): Promise<boolean> {
   if (!text.includes('\uFFFD')) return false;
   return 'reason' in decodeText(await workspace.fs.readFile(file));
 }

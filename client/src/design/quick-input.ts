@@ -1,24 +1,24 @@
 /** Helpers for VS Code's quick pick. */
 import { type QuickPickItem, QuickPickItemKind, window } from 'vscode';
 
-export interface Item<Value> extends QuickPickItem {
+export interface PickItem<Value> extends QuickPickItem {
   readonly value: Value;
 }
 
 /** A line between groups of items, which cannot be chosen. */
-export function separator<Value>(label: string, value: Value): Item<Value> {
+export function separator<Value>(label: string, value: Value): PickItem<Value> {
   return { label, kind: QuickPickItemKind.Separator, value };
 }
 
 /** Shows a quick pick. Returns the chosen item's value, or undefined if the user dismisses it. */
-export async function askOne<Value>(placeHolder: string, items: readonly Item<Value>[]): Promise<Value | undefined> {
+export async function askOne<Value>(placeHolder: string, items: readonly PickItem<Value>[]): Promise<Value | undefined> {
   const chosen = await window.showQuickPick(items, { placeHolder, matchOnDetail: true, matchOnDescription: true, ignoreFocusOut: true });
   return chosen?.value;
 }
 
 /** Like `askOne`, where `search` finds and ranks the items for what is typed. */
-export function askBySearch<Value>(placeholder: string, search: (query: string) => readonly Item<Value>[]): Promise<Value | undefined> {
-  const pick = window.createQuickPick<Item<Value>>();
+export function askBySearch<Value>(placeholder: string, search: (query: string) => readonly PickItem<Value>[]): Promise<Value | undefined> {
+  const pick = window.createQuickPick<PickItem<Value>>();
   const list = (query: string) => {
     pick.items = search(query).map((item) => ({ ...item, alwaysShow: true }));
   };

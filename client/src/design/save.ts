@@ -3,7 +3,7 @@ import { FileType, type Memento, Range, Uri, WorkspaceEdit, type WorkspaceFolder
 import type { Decision } from '../../../design/decide/types';
 import { decisionRecord } from '../../../design/show/document';
 import { reportOf } from '../../../design/show/report';
-import { savingOne } from '../../../design/show/saved';
+import { planSaveOne } from '../../../design/show/saved';
 import { chooseFolder, exists } from '../folders';
 import { knowledgeBaseOf, knowledgeBaseText, type Outcome, writeSection } from '../knowledge-base';
 import { stateKey } from './code';
@@ -31,12 +31,12 @@ export async function saveDecision(decision: Decision, memory: Memento, root?: U
     { label: name(file), detail: 'A separate decision record (MADR).', value: file },
   ]);
   if (chosen !== base) return chosen && writeRecord(file, record.text);
-  const { section, replaced } = savingOne(report, (await knowledgeBaseText(folder).catch(() => undefined)) ?? '', project);
-  if (replaced.length > 0 && !(await mayReplace(base, replaced.join(' '), report.selected.sentence))) return undefined;
+  const { section, replaced } = planSaveOne(report, (await knowledgeBaseText(folder).catch(() => undefined)) ?? '', project);
+  if (replaced.length > 0 && !(await confirmReplace(base, replaced.join(' '), report.selected.sentence))) return undefined;
   return writeSection(section, folder);
 }
 
-async function mayReplace(file: Uri, saved: string, next: string): Promise<boolean> {
+async function confirmReplace(file: Uri, saved: string, next: string): Promise<boolean> {
   const detail = `Saved: ${saved}\n\nNew: ${next}`.replaceAll('`', '');
   const question = `Replace the decision in ${workspace.asRelativePath(file, false)}?`;
   return (await window.showWarningMessage(question, { modal: true, detail }, 'Replace')) !== undefined;
@@ -63,7 +63,7 @@ async function writeRecord(file: Uri, text: string): Promise<Outcome | undefined
   else {
     const document = await workspace.openTextDocument(file);
     const [saved = shown, next = ''] = [document.getText(), text].map((record) => /^# (.+)/m.exec(record)?.[1]);
-    if (saved !== next && !(await mayReplace(file, saved, next))) return undefined;
+    if (saved !== next && !(await confirmReplace(file, saved, next))) return undefined;
     edit.replace(file, new Range(document.positionAt(0), document.positionAt(document.getText().length)), text);
   }
   if (!(await workspace.applyEdit(edit))) return { done: false, text: `Could not write ${shown}.` };

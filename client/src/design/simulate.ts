@@ -4,7 +4,7 @@ import { toFile } from '../../../design/simulate/file/format';
 import { parseScenario } from '../../../design/simulate/parse';
 import { scenarioOrPreset } from '../../../design/simulate/scenario-for';
 import { openSimulator } from '../design-page';
-import { tell } from './outcome';
+import { showOutcome } from './outcome';
 
 /** The optional argument of `netsplit.simulate`. */
 export interface SimulateArgument {
@@ -25,14 +25,14 @@ export async function simulate(context: ExtensionContext, argument?: unknown): P
   const { preset, scenario: given, seed, copy, play }: SimulateArgument = typeof argument === 'object' && argument !== null ? argument : {};
   if (given === undefined && preset === undefined) return openSimulator(context);
   const named = given === undefined ? scenarioOrPreset(String(preset)) : undefined;
-  if (given === undefined && named === undefined) return tell({ done: false, text: `There is no scenario named ${preset}.` });
+  if (given === undefined && named === undefined) return showOutcome({ done: false, text: `There is no scenario named ${preset}.` });
   const input = named ? toFile(named) : given;
   const parsed = parseScenario(seed !== undefined && typeof input === 'object' ? { ...input, seed } : input);
   if ('errors' in parsed) {
     const errors = parsed.errors.slice(0, 3).map(({ path, message }) => (path === '' ? `${message}.` : `${path}: ${message}.`));
-    return tell({ done: false, text: `The scenario is invalid. ${errors.join(' ')}` });
+    return showOutcome({ done: false, text: `The scenario is invalid. ${errors.join(' ')}` });
   }
   if (copy !== true || play === true) return openSimulator(context, parsed.scenario);
   await env.clipboard.writeText(`${JSON.stringify(toFile(parsed.scenario), null, 2)}\n`);
-  return tell({ done: true, text: 'Copied the scenario as JSON.' });
+  return showOutcome({ done: true, text: 'Copied the scenario as JSON.' });
 }

@@ -4,17 +4,17 @@ import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { Diagnosis } from '../../../doctor/diagnosis';
 import { createDoctor, type Doctor, diagnoseProject, doctorRules, type KnownProject } from '../../../doctor/doctor';
 import { investigateDiagnosis } from '../../../doctor/investigation';
-import { tell } from '../design/outcome';
-import { askOne, type Item, separator } from '../design/quick-input';
-import { createClipboard, fileInput, type Input, nameOf, type StreamFile, selectionInput } from './input';
+import { showOutcome } from '../design/outcome';
+import { askOne, type PickItem, separator } from '../design/quick-input';
+import { createClipboard, fileInput, type LogInput, nameOf, type StreamFile, selectionInput } from './input';
 import type { DiagnosisPanel } from './panel';
 import { copyProbe } from './probe';
 import { type Reporter, withProgress } from './progress';
 import { chooseProject, type Project, readProject } from './project';
 
-const named = ['selection', 'clipboard', 'file', 'project', 'probe', 'symptom'] as const;
+const sourceNames = ['selection', 'clipboard', 'file', 'project', 'probe', 'symptom'] as const;
 
-type Source = (typeof named)[number] | readonly Uri[];
+type Source = (typeof sourceNames)[number] | readonly Uri[];
 
 /**
  * The argument of `netsplit.diagnose` is a log's URI, or `{ from }` with one of `sourceNames`. The Explorer passes all selected files as a
@@ -23,7 +23,7 @@ type Source = (typeof named)[number] | readonly Uri[];
 export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPanel, streamFile: StreamFile | undefined): Disposable {
   const clipboard = createClipboard();
 
-  async function inputsOf(source: Source, editor: TextEditor | undefined): Promise<readonly Input[]> {
+  async function inputsOf(source: Source, editor: TextEditor | undefined): Promise<readonly LogInput[]> {
     if (source === 'clipboard') return [await clipboard.input()];
     if (source === 'selection' && editor) return [selectionInput(editor)];
     return typeof source === 'string' ? [] : Promise.all(source.map((file) => fileInput(file, streamFile)));
@@ -33,12 +33,12 @@ export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPan
     const editor = window.activeTextEditor;
     const several = Array.isArray(selected) ? selected.filter((one) => one instanceof Uri) : [];
     const given =
-      argument instanceof Uri ? (several.length > 1 ? several : [argument]) : named.find((from) => from === Object(argument).from);
+      argument instanceof Uri ? (several.length > 1 ? several : [argument]) : sourceNames.find((from) => from === Object(argument).from);
     const chosen = given ?? (await askSource());
     const source = chosen === 'file' ? await askFiles() : chosen;
     if (source === undefined) return;
     if (source === 'symptom') return commands.executeCommand('netsplit.investigate');
-    if (source === 'selection' && !editor) return tell({ done: false, text: 'Select some lines of a log first.' });
+    if (source === 'selection' && !editor) return showOutcome({ done: false, text: 'Select some lines of a log first.' });
     const file = await chooseProject();
     if (file === 'cancelled') return;
     if (source === 'probe') {
@@ -47,7 +47,7 @@ export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPan
     }
     const shown = await withProgress('Diagnosing the cluster', async (progress, token) => {
       const inputs = await inputsOf(source, editor);
-      const doctor = inputs.length > 0 ? await read(inputs, progress, token) : undefined;
+      const doctor = inputs.length > 0 ? await readLogs(inputs, progress, token) : undefined;
       if (token.isCancellationRequested) return undefined;
       progress.report({ message: 'checking the project' });
       // If the project cannot be read, the log alone still gives a useful diagnosis.
@@ -79,7 +79,7 @@ export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPan
 /** The clipboard is not read until the user chooses it. */
 function askSource(): Promise<Source | undefined> {
   const editor = window.activeTextEditor;
-  const items: Item<Source>[] = [];
+  const items: PickItem<Source>[] = [];
   if (editor && !editor.selection.isEmpty) {
     const { start, end } = editor.selection;
     const last = end.character === 0 ? end.line : end.line + 1;
@@ -110,7 +110,7 @@ async function askFiles(): Promise<readonly Uri[] | undefined> {
   });
 }
 
-async function read(inputs: readonly Input[], progress: Reporter, token: CancellationToken): Promise<Doctor> {
+async function readLogs(inputs: readonly LogInput[], progress: Reporter, token: CancellationToken): Promise<Doctor> {
   const doctor = createDoctor();
   let hasText = false;
   let increment = 0;

@@ -6,7 +6,7 @@ import { createDecoder } from './decoder';
 /** Streams a file from disk. Not available in the browser. */
 export type StreamFile = (path: string) => AsyncIterable<Uint8Array>;
 
-export interface Input {
+export interface LogInput {
   /** Completes "the log in …". */
   readonly name: string;
   /** The document to open when the user clicks a reference to a log line. Undefined for a compressed file. */
@@ -18,17 +18,17 @@ export interface Input {
 const chunkSize = 256 * 1024;
 
 /** A file that cannot be streamed is held in memory whole. */
-const mostUnstreamedMiB = 64;
+const maxUnstreamedMiB = 64;
 
 export const nameOf = ({ path }: Uri): string => path.slice(path.lastIndexOf('/') + 1);
 
-export function selectionInput({ document, selection }: TextEditor): Input {
+export function selectionInput({ document, selection }: TextEditor): LogInput {
   // Pad with empty lines, so that line numbers match the document's.
   const text = '\n'.repeat(selection.start.line) + document.getText(selection);
   return textInput(`${nameOf(document.uri)} (selection)`, text, document.uri);
 }
 
-function textInput(name: string, text: string, uri: Uri): Input {
+function textInput(name: string, text: string, uri: Uri): LogInput {
   return {
     name,
     uri,
@@ -39,7 +39,7 @@ function textInput(name: string, text: string, uri: Uri): Input {
 }
 
 export interface Clipboard extends Disposable {
-  input(): Promise<Input>;
+  input(): Promise<LogInput>;
 }
 
 /** Keeps the last text from the clipboard in memory, so that links to its lines open a read-only copy with secrets masked. */
@@ -62,7 +62,7 @@ export function createClipboard(): Clipboard {
 }
 
 /** Throws an Error that says why the file cannot be read. */
-export async function fileInput(file: Uri, streamFile: StreamFile | undefined): Promise<Input> {
+export async function fileInput(file: Uri, streamFile: StreamFile | undefined): Promise<LogInput> {
   // Include the folder, because the logs of different nodes often have the same file name.
   const name = workspace.asRelativePath(file);
   const open = workspace.textDocuments.find(({ uri }) => uri.toString() === file.toString());
@@ -71,15 +71,15 @@ export async function fileInput(file: Uri, streamFile: StreamFile | undefined): 
   const { type, size } = await workspace.fs.stat(file);
   if ((type & FileType.File) === 0) throw new Error(`${name} is not a regular file.`);
   const stream = file.scheme === 'file' ? streamFile : undefined;
-  if (!stream && size > mostUnstreamedMiB * 1024 * 1024) {
+  if (!stream && size > maxUnstreamedMiB * 1024 * 1024) {
     throw new Error(
-      `${name} is larger than ${mostUnstreamedMiB} MiB, and VS Code cannot stream it from here. Select a part of it, or run “netsplit doctor” on it in a terminal.`,
+      `${name} is larger than ${maxUnstreamedMiB} MiB, and VS Code cannot stream it from here. Select a part of it, or run “netsplit doctor” on it in a terminal.`,
     );
   }
   const bytes = (stream ? stream(file.fsPath) : readWhole(file))[Symbol.asyncIterator]();
   const { value: head = new Uint8Array() } = await bytes.next();
   const isGzip = head[0] === 0x1f && head[1] === 0x8b;
-  async function* chunks(): ReturnType<Input['chunks']> {
+  async function* chunks(): ReturnType<LogInput['chunks']> {
     try {
       const decode = createDecoder(name, isGzip);
       // Feed gzip data in small pieces, because it may expand a thousandfold.

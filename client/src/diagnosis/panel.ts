@@ -6,11 +6,11 @@ import {
   type DiagnosisRequest,
   isDiagnosisRequest,
   isShownInvestigation,
+  pageStateVersion,
   type ShownInvestigation,
-  shownFormat,
 } from '../../webview/diagnosis/messages';
-import { inEditor } from '../../webview/wording';
-import { tell } from '../design/outcome';
+import { rewordForEditor } from '../../webview/wording';
+import { showOutcome } from '../design/outcome';
 import { saveSection, writeSection } from '../knowledge-base';
 import { openLine } from '../panels';
 import { createResultPanel } from '../result-panel';
@@ -27,12 +27,12 @@ export function createDiagnosisPanel(context: ExtensionContext): DiagnosisPanel 
     type: 'investigation',
     titleOf: ({ investigation }) => (investigation.diagnosis.source === 'symptom' ? 'Bug Investigation' : 'Cluster Diagnosis'),
     isShown: isShownInvestigation,
-    receive: async (message, shown, column) => (isDiagnosisRequest(message) ? perform(message, shown, column) : undefined),
+    receive: async (message, shown, column) => (isDiagnosisRequest(message) ? handleRequest(message, shown, column) : undefined),
   });
-  return { show: (result, viewColumn = ViewColumn.Active) => panel.show({ ...result, format: shownFormat }, { viewColumn }) };
+  return { show: (result, viewColumn = ViewColumn.Active) => panel.show({ ...result, format: pageStateVersion }, { viewColumn }) };
 }
 
-async function perform(request: DiagnosisRequest, shown: ShownInvestigation, viewColumn: ViewColumn): Promise<void> {
+async function handleRequest(request: DiagnosisRequest, shown: ShownInvestigation, viewColumn: ViewColumn): Promise<void> {
   const { root, files, logs, investigation } = shown;
   const openAt = (uri: Uri, line: number) => openLine(uri, line, viewColumn);
   switch (request.type) {
@@ -56,7 +56,7 @@ async function perform(request: DiagnosisRequest, shown: ShownInvestigation, vie
       return save(shown, viewColumn);
     case 'open-markdown': {
       const { heading, body } = investigationSection(investigation);
-      const document = await workspace.openTextDocument({ language: 'markdown', content: `${heading}\n\n${inEditor(body)}` });
+      const document = await workspace.openTextDocument({ language: 'markdown', content: `${heading}\n\n${rewordForEditor(body)}` });
       await window.showTextDocument(document, { viewColumn });
     }
   }
@@ -67,9 +67,9 @@ async function save({ investigation, root }: ShownInvestigation, viewColumn: Vie
   const section = investigationSection(investigation);
   const folder = root === undefined ? undefined : workspace.getWorkspaceFolder(Uri.parse(root, true));
   const outcome = await (folder ? writeSection(section, folder) : saveSection(section));
-  if (!outcome?.done || !outcome.file) return tell(outcome);
+  if (!outcome?.done || !outcome.file) return showOutcome(outcome);
   const document = await workspace.openTextDocument(outcome.file);
   const at = document.positionAt(Math.max(0, document.getText().lastIndexOf(`\n${section.heading}`) + 1));
   await window.showTextDocument(document, { viewColumn, preview: false, selection: new Range(at, at) });
-  return tell({ done: true, text: outcome.text });
+  return showOutcome({ done: true, text: outcome.text });
 }

@@ -1,5 +1,5 @@
 import { type CancellationToken, type Progress, ProgressLocation, window } from 'vscode';
-import { tell } from '../design/outcome';
+import { showOutcome } from '../design/outcome';
 
 export type Reporter = Progress<{ readonly message?: string; readonly increment?: number }>;
 
@@ -13,7 +13,7 @@ export async function withProgress<Result>(
       const result = await work(progress, token);
       return token.isCancellationRequested ? undefined : result;
     } catch (error) {
-      if (!token.isCancellationRequested) await tell({ done: false, text: error instanceof Error ? error.message : String(error) });
+      if (!token.isCancellationRequested) await showOutcome({ done: false, text: error instanceof Error ? error.message : String(error) });
       return undefined;
     }
   });

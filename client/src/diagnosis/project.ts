@@ -3,15 +3,15 @@ import { type CancellationToken, FileType, Uri, window, workspace } from 'vscode
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
 import { type ClusterFacts, type ClusterFactsParams, clusterFacts } from '../../../core/workspace/protocol';
-import type { Background } from '../../../doctor/investigation';
+import type { InvestigationContext } from '../../../doctor/investigation';
 import { askOne } from '../design/quick-input';
 
-export interface Project extends Required<Background> {
+export interface Project extends Required<InvestigationContext> {
   readonly root: string;
 }
 
 /** How many levels below an open folder a `mix.exs` is looked for. */
-const depth = 2;
+const mixSearchDepth = 2;
 
 /**
  * Returns a file that identifies the project: a visible Elixir file, or else a `mix.exs` in the open folders. Returns `cancelled` if there
@@ -22,7 +22,7 @@ export async function chooseProject(): Promise<Uri | 'cancelled' | undefined> {
     (editor) => editor?.document.languageId === 'elixir' && isOwnFile(editor.document.uri),
   );
   if (shown) return shown.document.uri;
-  const found = (await Promise.all((workspace.workspaceFolders ?? []).map(({ uri }) => mixFilesIn(uri, depth)))).flat();
+  const found = (await Promise.all((workspace.workspaceFolders ?? []).map(({ uri }) => mixFilesIn(uri, mixSearchDepth)))).flat();
   if (found.length <= 1) return found[0];
   const items = found.map((value) => ({ label: workspace.asRelativePath(value), value }));
   return (await askOne('Which project is it about?', items)) ?? 'cancelled';
@@ -42,7 +42,7 @@ async function mixFilesIn(folder: Uri, levels: number): Promise<readonly Uri[]> 
   return (await Promise.all(below.map(([name]) => mixFilesIn(Uri.joinPath(folder, name), levels - 1)))).flat();
 }
 
-const reasons = {
+const noProjectMessages = {
   noProject: 'No Mix project is open, so no project files were checked.',
   tooLarge: 'The project has more files than `netsplit.maxFiles` allows, so its files were not checked.',
 } as const;
@@ -54,9 +54,9 @@ export async function readProject(
   rules: readonly string[],
   token: CancellationToken,
 ): Promise<Project | string> {
-  if (!file) return reasons.noProject;
+  if (!file) return noProjectMessages.noProject;
   const facts = await client.sendRequest<ClusterFacts>(clusterFacts, { uri: file.toString(), rules } satisfies ClusterFactsParams, token);
-  if ('none' in facts) return reasons[facts.none];
+  if ('none' in facts) return noProjectMessages[facts.none];
   const { name, root, names, formation, evidence } = facts;
   const byId = new Map(evidence.rules.map((rule) => [rule.id, rule]));
   return {

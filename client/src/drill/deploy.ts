@@ -20,14 +20,14 @@ export async function isInRepository(folder: Uri): Promise<boolean> {
 
 type Choice = QuickPickItem & Partial<Deploy>;
 
-const traffic: readonly Choice[] = [
+const trafficChoices: readonly Choice[] = [
   { label: 'Without traffic', detail: 'Shows only what the nodes do by themselves.', explores: false },
   { label: 'With explored traffic', detail: 'Calls functions of your application, after you have confirmed them.', explores: true },
 ];
 
 const refChoice = (from: string, description: string): Choice => ({
-  label: withoutIcons(from),
-  description: withoutIcons(description),
+  label: escapeIconSyntax(from),
+  description: escapeIconSyntax(description),
   from,
 });
 
@@ -55,10 +55,10 @@ export async function askForDeploy(cli: LabCli, root: Uri, project: string): Pro
       typing.dispose();
       list.value = '';
       list.placeholder = `Which traffic during the deploy from ${from}?`;
-      list.items = traffic.map((choice) => ({ ...choice, from }));
+      list.items = trafficChoices.map((choice) => ({ ...choice, from }));
     });
     list.show();
   }).finally(() => list.dispose());
 }
 
-const withoutIcons = (text: string): string => text.replace(/\$\([\w~-]+\)/g, '\\$&');
+const escapeIconSyntax = (text: string): string => text.replace(/\$\([\w~-]+\)/g, '\\$&');

@@ -8,7 +8,7 @@ import { chooseFix } from '../fixes';
 import { createRunPanel, type RunPanel, verifyCommand } from '../lab/panel';
 import type { RunAgain } from '../lab/presenter';
 import { tools } from '../lab/tools';
-import { unwrittenId } from '../lab/tree';
+import { builtInItemId } from '../lab/tree';
 import { openLine } from '../panels';
 
 export type DrillPanel = RunPanel<ShownDrill>;
@@ -33,8 +33,8 @@ export function createDrillPanel(context: ExtensionContext, client: BaseLanguage
           return commands.executeCommand(verifyCommand, shown);
         case 'explore':
           return from === undefined
-            ? run(unwrittenId('explore', shown.root), name)
-            : run(unwrittenId('deploy', shown.root), name, { from, explores: true });
+            ? run(builtInItemId('explore', shown.root), name)
+            : run(builtInItemId('deploy', shown.root), name, { from, explores: true });
         case 'explain-drill':
           return commands.executeCommand(explainCommand, message.rule);
       }

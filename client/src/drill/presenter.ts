@@ -3,9 +3,9 @@ import type { ExtensionContext } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { Place } from '../../../core/picture/types';
 import type { LabFile } from '../../../core/workspace/protocol';
-import { isShownDrill, type Picture, type ShownDrill, shownFormat } from '../../webview/drill/messages';
+import { isShownDrill, type Picture, pageStateVersion, type ShownDrill } from '../../webview/drill/messages';
 import type { Failure, Finding, Report, ScenarioResult } from '../lab/cli';
-import type { Origin, Presenter, RunAgain } from '../lab/presenter';
+import type { Presenter, ResultOrigin, RunAgain } from '../lab/presenter';
 import { createDrillPanel } from './panel';
 
 export const showDrillCommand = 'netsplit.showDrill';
@@ -57,7 +57,7 @@ export const unsavedDrillFile = ({ workspaceState }: ExtensionContext, item: str
 
 export type DrillPresenter = Presenter<DrillResult, DrillReport, ShownDrill>;
 
-export const pageOf = (origin: Origin, { picture }: DrillResult): ShownDrill => ({ format: shownFormat, ...origin, picture });
+export const pageOf = (origin: ResultOrigin, { picture }: DrillResult): ShownDrill => ({ format: pageStateVersion, ...origin, picture });
 
 export function createDrillPresenter(context: ExtensionContext, client: BaseLanguageClient, runAgain: RunAgain): DrillPresenter {
   const { show, update, track } = createDrillPanel(context, client, runAgain);
@@ -65,7 +65,7 @@ export function createDrillPresenter(context: ExtensionContext, client: BaseLang
     tool: 'drill',
     showCommand: showDrillCommand,
     nothingToShow: 'No drill has run in this window. Run one from the Testing view, or open a saved history.',
-    onUnwrittenReport(item, { drills, drillFile }) {
+    onBuiltInReport(item, { drills, drillFile }) {
       if (drills.some(({ status }) => status === 'failed')) void context.workspaceState.update(fileKey(item), drillFile);
     },
     reasonOf: ({ status, scenarios }) =>

@@ -3,9 +3,9 @@
  * See docs/drill.md.
  */
 import type { Place } from '../../../core/picture/types';
-import { type Failure, isShownRace, type ShownRace, type Step, shownFormat } from '../../webview/race/messages';
+import { type Failure, isShownRace, pageStateVersion, type ShownRace, type Step } from '../../webview/race/messages';
 import type { Finding, Report, ScenarioResult } from '../lab/cli';
-import type { Origin, Presenter } from '../lab/presenter';
+import type { Presenter, ResultOrigin } from '../lab/presenter';
 import { tools } from '../lab/tools';
 import type { RacePanel } from '../race/panel';
 
@@ -95,11 +95,11 @@ function failureOf({ rule, severity, message, design, twoNodes }: StoreFinding):
   };
 }
 
-function pageOf({ root, item }: Origin, test: Omit<ShownRace['scenario'], 'notes'>): ShownRace {
-  return { format: shownFormat, root, item, scenario: { ...test, notes: [] }, isSaved: true, isTwoNodes: true };
+function pageOf({ root, item }: ResultOrigin, test: Omit<ShownRace['scenario'], 'notes'>): ShownRace {
+  return { format: pageStateVersion, root, item, scenario: { ...test, notes: [] }, isSaved: true, isTwoNodes: true };
 }
 
-const pageOfFailure = (origin: Origin, { test, ...failure }: TestFailure): ShownRace => ({ ...pageOf(origin, test), failure });
+const pageOfFailure = (origin: ResultOrigin, { test, ...failure }: TestFailure): ShownRace => ({ ...pageOf(origin, test), failure });
 
 function detailsOf({ steps, differences, remedy }: Failure): readonly string[] {
   const lines = steps.map(

@@ -4,9 +4,9 @@ import { createInterface } from 'node:readline';
 import { type CancellationToken, type ExtensionContext, Uri } from 'vscode';
 import { withEditorWording } from '../../webview/wording';
 import { refsIn } from '../drill/refs.node';
-import { parseSurvey } from '../drill/survey';
+import { parseExploreList } from '../drill/survey';
 import type { Invocation, LabCli, LabEvent, Report, ScenarioResult } from './cli';
-import { inEditorWords } from './events';
+import { rewordEventForEditor } from './events';
 import { exploreFlag } from './tools';
 
 export function createLabCli({ extensionUri, subscriptions }: ExtensionContext): LabCli {
@@ -52,12 +52,12 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
     async run(invocation, onEvent, token) {
       let hasEnded = false;
       const onLine = (line: string): void => {
-        const event: Parameters<typeof onEvent>[0] = inEditorWords(eventOf(line), invocation);
+        const event: Parameters<typeof onEvent>[0] = rewordEventForEditor(eventOf(line), invocation);
         hasEnded ||= event.type === 'report' || event.type === 'error';
         onEvent(event);
       };
       const message = await start(invocation, 'events', onLine, token);
-      if (!hasEnded) onEvent(inEditorWords({ type: 'error', message }, invocation));
+      if (!hasEnded) onEvent(rewordEventForEditor({ type: 'error', message }, invocation));
     },
     async writeBaseline(cwd, file, token) {
       // Use `--jobs=1`, because the extension does not ship the bundle for parser threads.
@@ -74,7 +74,7 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
       const lines: string[] = [];
       const args = invocation.args.map((each) => (each === exploreFlag ? '--explore-list' : each));
       const errors = await start({ ...invocation, args }, 'json', (line) => lines.push(line), token);
-      const survey = parseSurvey(lines.join('\n'));
+      const survey = parseExploreList(lines.join('\n'));
       // Strip the build output that precedes the error on stderr.
       return survey ? withEditorWording(survey, 'drill') : { error: errors.replace(/^.*^netsplit: /ms, '') };
     },

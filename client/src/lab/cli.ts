@@ -4,7 +4,7 @@
  */
 import type { CancellationToken } from 'vscode';
 import type { Place } from '../../../core/picture/types';
-import type { Survey } from '../drill/survey';
+import type { ExploreList } from '../drill/survey';
 import type { ToolName } from './tools';
 
 /** A pair of calls, or a drill. */
@@ -81,7 +81,7 @@ export interface LabCli {
     token: CancellationToken,
   ): Promise<void>;
   /** Lists the functions that an exploring drill would call. Compiles the project, but calls none of them. */
-  survey(invocation: Invocation, token: CancellationToken): Promise<Survey | { readonly error: string }>;
+  survey(invocation: Invocation, token: CancellationToken): Promise<ExploreList | { readonly error: string }>;
   /** Records the findings of `check` in `cwd`. `text` says how many were written, or why none were. */
   writeBaseline(cwd: string, file: string, token: CancellationToken): Promise<{ readonly done: boolean; readonly text: string }>;
   /** The branches and tags of the repository around a folder, the newest first. */

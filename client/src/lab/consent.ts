@@ -1,6 +1,6 @@
 /** Checks whether the editor may run a project's code: it must be on disk, in a trusted workspace, and confirmed once by the user. */
 import { commands, type ExtensionContext, type Uri, window, workspace } from 'vscode';
-import { enumerated } from '../../../core/text/words';
+import { joinWithAnd } from '../../../core/text/words';
 import { verifyArguments, verifyVariables } from '../verify/settings';
 import type { Invocation, LabCli } from './cli';
 import { type Settings, settingsOf } from './settings';
@@ -36,7 +36,7 @@ function readSettings(tool: RunKind, root: Uri): Settings & Pick<Invocation, 'en
 }
 
 /** Asks the user, once, for consent to run the project. Returns the CLI invocation, or undefined if they decline. */
-export function confirm(context: ExtensionContext, cli: LabCli, tool: RunKind, root: Uri): Promise<Invocation | undefined> {
+export function confirmRun(context: ExtensionContext, cli: LabCli, tool: RunKind, root: Uri): Promise<Invocation | undefined> {
   return askOnce(context, cli, root, { ...tools[tool], ...readSettings(tool, root), name: tool, tool: tool === 'race' ? tool : 'drill' });
 }
 
@@ -62,20 +62,25 @@ export async function confirmVerify(
     tool: 'verify',
     question: 'Run your application on real nodes, before and after your change?',
     mixEnv: used.includes('drill') ? 'dev and test' : 'test',
-    effect: `both as committed and as it is now, and run ${enumerated([...runs, 'mix test'])} on local nodes.`,
+    effect: `both as committed and as it is now, and run ${joinWithAnd([...runs, 'mix test'])} on local nodes.`,
     described: args.length > 0 ? [`Arguments from the settings: ${args.join(' ')}`] : [],
     args,
     env: variables.env,
   });
 }
 
-interface Question extends Settings, Pick<Invocation, 'tool' | 'env'>, Pick<Tool, 'question' | 'effect' | 'mixEnv'> {
+interface ConsentQuestion extends Settings, Pick<Invocation, 'tool' | 'env'>, Pick<Tool, 'question' | 'effect' | 'mixEnv'> {
   /** The answer is stored under this name. */
   readonly name: string;
 }
 
 /** Shows the consent dialog, unless the user has already accepted it for this project with the same environment and arguments. */
-async function askOnce({ workspaceState }: ExtensionContext, cli: LabCli, root: Uri, asked: Question): Promise<Invocation | undefined> {
+async function askOnce(
+  { workspaceState }: ExtensionContext,
+  cli: LabCli,
+  root: Uri,
+  asked: ConsentQuestion,
+): Promise<Invocation | undefined> {
   const { name, tool, question, effect, args, described, env } = asked;
   const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || asked.mixEnv;
   const key = `${name}.confirmed:${root}`;

@@ -1,8 +1,8 @@
 /** Groups the selected test items into CLI runs. */
 import type { TestItem } from 'vscode';
 import type { Deploy } from '../drill/deploy';
-import { exploreFlag, type RunKind, type ToolName, toolNames, unwrittenItems } from './tools';
-import { childrenOf, isWritten, kindOf, projectOf, toolOf } from './tree';
+import { builtInItems, exploreFlag, type RunKind, type ToolName, toolNames } from './tools';
+import { childrenOf, isFileBacked, kindOf, projectOf, toolOf } from './tree';
 
 /** One run of the CLI. */
 export interface Job {
@@ -21,9 +21,9 @@ export function jobsOf(include: readonly TestItem[], exclude: readonly TestItem[
     if (exclude.includes(item)) return [];
     const kind = kindOf(item);
     // The CLI runs all call pairs of a race together, so run the parent race.
-    if (kind === 'scenario' && item.parent && isWritten(item.parent)) return [item.parent];
+    if (kind === 'scenario' && item.parent && isFileBacked(item.parent)) return [item.parent];
     if (kind !== 'project' && (kind !== 'file' || item.children.size === 0)) return [item];
-    return childrenOf(item.children).filter(isWritten).flatMap(expand);
+    return childrenOf(item.children).filter(isFileBacked).flatMap(expand);
   };
   const all = [...new Set(include.flatMap(expand))];
   return [...new Set(all.map(projectOf))].flatMap((project) =>
@@ -38,9 +38,9 @@ export function jobsOf(include: readonly TestItem[], exclude: readonly TestItem[
 }
 
 function jobsIn(project: TestItem, tool: ToolName, items: readonly TestItem[]): readonly Job[] {
-  const written = items.filter(isWritten);
+  const written = items.filter(isFileBacked);
   const jobs: Job[] = written.length > 0 ? [{ tool, project, targets: written, args: written.map(argumentOf) }] : [];
-  for (const { kind, argument } of unwrittenItems) {
+  for (const { kind, argument } of builtInItems) {
     const unwritten = childrenOf(project.children).find((item) => kindOf(item) === kind);
     const chosen = items.filter((item) => item === unwritten || item.parent === unwritten);
     if (!unwritten || chosen.length === 0) continue;

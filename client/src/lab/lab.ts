@@ -5,13 +5,13 @@ import { type Command, commands, Disposable, type ExtensionContext, type TestIte
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { drillFindingCommand, type ReproduceArguments, reproduceCommand } from '../../../core/workspace/protocol';
 import type { ShownRace } from '../../webview/race/messages';
-import type { Confirmed } from '../confirmed';
+import type { ConfirmedFindingFilter } from '../confirmed';
 import type { Deploy } from '../drill/deploy';
 import { createExploreConsent } from '../drill/explore-consent';
 import { createDrillPresenter, showDrillCommand } from '../drill/presenter';
 import { openHistory, openHistoryCommand } from '../drill/saved-history';
 import { createTwoNodesPresenter, showTwoNodesCommand } from '../drill/two-nodes';
-import { findFix, registerFixes } from '../race/fix';
+import { findFixAction, registerFixes } from '../race/fix';
 import { createRacePresenter, showRaceCommand } from '../race/presenter';
 import { registerVerify } from '../verify/verify';
 import type { LabCli } from './cli';
@@ -23,30 +23,32 @@ import { createRuns } from './runs';
 import { saveForFinding } from './save';
 import { createSquiggles } from './squiggles';
 import { type RunKind, runKinds, type ToolName, toolNames, tools } from './tools';
-import { childrenOf, createTree, isWritten, rootOf, toolOf, unwrittenId, withDescendants } from './tree';
+import { builtInItemId, childrenOf, createTree, isFileBacked, rootOf, toolOf, withDescendants } from './tree';
 
-const commandsOf = {
+const commandIdsByTool = {
   race: { files: 'netsplit.race', unwritten: 'netsplit.raceFromTests', show: showRaceCommand },
   drill: { files: 'netsplit.drill', unwritten: 'netsplit.drillApplication', show: showDrillCommand },
   twoNodes: { unwritten: 'netsplit.drillFromTests', show: showTwoNodesCommand },
 } as const;
 
-const showResult = (tool: ToolName): Command => ({ title: `Show the result of this ${tool}`, command: commandsOf[tool].show });
+const showResult = (tool: ToolName): Command => ({ title: `Show the result of this ${tool}`, command: commandIdsByTool[tool].show });
 
 export function registerLab(
   context: ExtensionContext,
   client: BaseLanguageClient,
   cli: LabCli | undefined,
-  confirmed: Confirmed,
+  confirmed: ConfirmedFindingFilter,
 ): Disposable {
   const reproducing = commands.registerCommand(reproduceCommand, async (file: ReproduceArguments) => void (await saveForFinding(file)));
-  return Disposable.from(reproducing, ...(cli ? registerRuns(context, client, cli, confirmed) : registerRefusals()));
+  return Disposable.from(reproducing, ...(cli ? registerRuns(context, client, cli, confirmed) : registerBrowserStubs()));
 }
 
 /** Registers the commands for the browser, where they explain that nothing can run. Race and drill files can still be written. */
-function registerRefusals(): readonly Disposable[] {
+function registerBrowserStubs(): readonly Disposable[] {
   return [
-    ...runKinds.flatMap((tool) => Object.values(commandsOf[tool]).map((id) => commands.registerCommand(id, () => canRun(undefined, tool)))),
+    ...runKinds.flatMap((tool) =>
+      Object.values(commandIdsByTool[tool]).map((id) => commands.registerCommand(id, () => canRun(undefined, tool))),
+    ),
     commands.registerCommand(
       drillFindingCommand,
       async (file: ReproduceArguments) => (await saveForFinding(file)) && canRun(undefined, 'drill'),
@@ -58,7 +60,12 @@ function registerRefusals(): readonly Disposable[] {
   ];
 }
 
-function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli: LabCli, confirmed: Confirmed): readonly Disposable[] {
+function registerRuns(
+  context: ExtensionContext,
+  client: BaseLanguageClient,
+  cli: LabCli,
+  confirmed: ConfirmedFindingFilter,
+): readonly Disposable[] {
   const controller = tests.createTestController('netsplit', 'Netsplit');
   const projects = () => childrenOf(controller.items);
   const allItems = () => projects().flatMap(withDescendants);
@@ -70,7 +77,7 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
     for (const tool of toolNames) {
       // These context keys control the Testing view's menu.
       void commands.executeCommand('setContext', `netsplit.${tool}.isOffered`, entriesOf(tool).length > 0);
-      void commands.executeCommand('setContext', `netsplit.${tool}.hasFiles`, entriesOf(tool).some(isWritten));
+      void commands.executeCommand('setContext', `netsplit.${tool}.hasFiles`, entriesOf(tool).some(isFileBacked));
     }
   });
   const settledItemWith = (id: string) => tree.settled().then(() => itemWith(id));
@@ -78,12 +85,12 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
   const confirmCalls = createExploreConsent(context.workspaceState, cli);
   const races = createRacePresenter(context, runAgain('race'));
   const raceSquiggles = createSquiggles<ShownRace>('race', {
-    commandsOf: ({ failure }) => [...(failure?.severity === 'info' ? [] : [findFix]), showResult('race')],
+    commandsOf: ({ failure }) => [...(failure?.severity === 'info' ? [] : [findFixAction]), showResult('race')],
     confirmed,
   });
   const storeSquiggles = createSquiggles<ShownRace>('twoNodes', {
     commandsOf: ({ failure }) => [
-      ...(failure?.store?.hasEdit ? [findFix] : []),
+      ...(failure?.store?.hasEdit ? [findFixAction] : []),
       { title: 'Show the steps on two nodes', command: showTwoNodesCommand },
     ],
   });
@@ -110,7 +117,7 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
   }
 
   async function chooseFiles(tool: ToolName): Promise<readonly TestItem[] | undefined> {
-    const files = entriesOf(tool).filter(isWritten);
+    const files = entriesOf(tool).filter(isFileBacked);
     if (files.length > 0) return files;
     void window.showInformationMessage(`There are no ${tool} files in test/netsplit. ${tools[tool].withoutFiles}`);
     return undefined;
@@ -122,9 +129,9 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
     const chosen = choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { title: label, placeHolder: 'Which project?' });
     if (!chosen) return undefined;
     // Like `netsplit drill`, prefer the project's drill files if it has any.
-    const files = entriesOf('drill').filter((item) => isWritten(item) && `${rootOf(item)}` === `${chosen.project.root}`);
+    const files = entriesOf('drill').filter((item) => isFileBacked(item) && `${rootOf(item)}` === `${chosen.project.root}`);
     if (tool === 'drill' && files.length > 0) return files;
-    const id = unwrittenId(kind, chosen.project.root);
+    const id = builtInItemId(kind, chosen.project.root);
     if (!itemWith(id)) {
       // The obstacle comes from a text search, which misses computed configuration, so let the user override it.
       const why = `Judging by its files, ${chosen.label} ${chosen.description}. ${tools[tool].instead}`;
@@ -156,8 +163,10 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
       itemWith: settledItemWith,
     }),
     registerVerify({ context, cli, controller, tree, runners, inTurn, itemWith: settledItemWith }),
-    ...toolNames.map((tool) => commands.registerCommand(commandsOf[tool].files, () => runChosen(tool, () => chooseFiles(tool)))),
-    ...runKinds.map((tool) => commands.registerCommand(commandsOf[tool].unwritten, () => runChosen(tool, () => chooseInProject(tool)))),
+    ...toolNames.map((tool) => commands.registerCommand(commandIdsByTool[tool].files, () => runChosen(tool, () => chooseFiles(tool)))),
+    ...runKinds.map((tool) =>
+      commands.registerCommand(commandIdsByTool[tool].unwritten, () => runChosen(tool, () => chooseInProject(tool))),
+    ),
     commands.registerCommand(drillFindingCommand, drillFinding),
     commands.registerCommand(openHistoryCommand, async (file?: unknown) => {
       await tree.settled();

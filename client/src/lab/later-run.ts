@@ -1,13 +1,13 @@
 /** Chooses which result of a new run replaces the one on an open page. */
 import type { ScenarioResult } from './cli';
 
-export interface Ran<Result> {
+export interface ItemResult<Result> {
   /** The id of the result's item in the Testing view. */
   readonly item: string;
   readonly result: Result;
 }
 
-const worstFirst: readonly ScenarioResult['status'][] = ['failed', 'inconclusive', 'not-run', 'skipped', 'survived', 'passed'];
+const statusesWorstFirst: readonly ScenarioResult['status'][] = ['failed', 'inconclusive', 'not-run', 'skipped', 'survived', 'passed'];
 
 /**
  * Returns the worst result for the page's item. If the item `isGone`, matches by scenario name instead: after a fix, a recorded call runs
@@ -15,8 +15,8 @@ const worstFirst: readonly ScenarioResult['status'][] = ['failed', 'inconclusive
  */
 export function resultFor<Result extends ScenarioResult>(
   page: { readonly item: string; readonly name: string; readonly isGone: boolean },
-  all: readonly Ran<Result>[],
-): Ran<Result> | undefined {
+  all: readonly ItemResult<Result>[],
+): ItemResult<Result> | undefined {
   const own = all.filter(({ item, result }) => (page.isGone ? result.name === page.name : item === page.item));
-  return own.sort((a, b) => worstFirst.indexOf(a.result.status) - worstFirst.indexOf(b.result.status))[0];
+  return own.sort((a, b) => statusesWorstFirst.indexOf(a.result.status) - statusesWorstFirst.indexOf(b.result.status))[0];
 }

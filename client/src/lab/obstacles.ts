@@ -1,7 +1,7 @@
 /** Determines from a project's files why a built-in test item, such as "Drill the application", cannot run. */
-import type { Unwritten } from './tools';
+import type { BuiltInItem } from './tools';
 
-export interface ProjectSigns {
+export interface ProjectFileFacts {
   /** The contents of the project's `mix.exs` files, including those of umbrella children. */
   readonly manifests: readonly string[];
   /** The contents of the files in `config`. */
@@ -11,15 +11,15 @@ export interface ProjectSigns {
 }
 
 /** For each built-in item, why it cannot run, or undefined if it can. The text follows the project's name: "has no tests". */
-export type Obstacles = Readonly<Record<Unwritten['kind'], string | undefined>>;
+export type Obstacles = Readonly<Record<BuiltInItem['kind'], string | undefined>>;
 
-const codeOf = (texts: readonly string[]): string => texts.join('\n').replace(/(?:^|[ \t])#(?!\{).*/gm, '');
+const joinWithoutComments = (texts: readonly string[]): string => texts.join('\n').replace(/(?:^|[ \t])#(?!\{).*/gm, '');
 
-export function obstaclesOf({ manifests, configuration, hasTests, isInRepository }: ProjectSigns): Obstacles {
-  const mix = codeOf(manifests);
+export function obstaclesOf({ manifests, configuration, hasTests, isInRepository }: ProjectFileFacts): Obstacles {
+  const mix = joinWithoutComments(manifests);
   const application = /\bmod:|:mod\b/.test(mix) ? undefined : 'starts no application: its mix.exs has no “mod:”';
   return {
-    tests: repoObstacle(mix, codeOf(configuration)) ?? (hasTests ? undefined : 'has no tests'),
+    tests: repoObstacle(mix, joinWithoutComments(configuration)) ?? (hasTests ? undefined : 'has no tests'),
     twoNodes: application ?? (hasTests ? undefined : 'has no tests'),
     application,
     explore: application,

@@ -6,7 +6,7 @@ import type { TrackRun } from './panel';
 import type { RunKind } from './tools';
 
 /** The project and test item that a result belongs to. */
-export interface Origin {
+export interface ResultOrigin {
   /** URI of the project's folder. */
   readonly root: string;
   /** The id of the result's item in the Testing view. */
@@ -18,7 +18,7 @@ export interface Origin {
 export type FailureOf<Result extends ScenarioResult> = Result['failures'][number];
 
 /** `Shown` is the page's data. It must be serialisable, since it is also the argument of `showCommand`. */
-export interface Presenter<Result extends ScenarioResult, Whole extends Report, Shown extends Origin> {
+export interface Presenter<Result extends ScenarioResult, Whole extends Report, Shown extends ResultOrigin> {
   readonly tool: RunKind;
   readonly showCommand: string;
   readonly nothingToShow: string;
@@ -26,7 +26,7 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   /** Converts the report of a run without scenarios into a single result. */
   resultOf?(report: Whole): Result;
   /** Called with the report after a built-in item has run. */
-  onUnwrittenReport?(item: string, report: Whole): void;
+  onBuiltInReport?(item: string, report: Whole): void;
   /** Returns why the scenario was inconclusive or did not run. */
   reasonOf(result: Result): string | undefined;
   durationOf(result: Result): number;
@@ -45,11 +45,11 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   /** Returns the lint findings that this finding confirms. */
   confirmedBy?(finding: Whole['findings'][number]): readonly (Place & { readonly rule: string })[];
 
-  pageOfFailure(origin: Origin, result: Result, failure: FailureOf<Result>): Shown;
+  pageOfFailure(origin: ResultOrigin, result: Result, failure: FailureOf<Result>): Shown;
   /** Extends a failure's page with data that only the final finding carries. */
   withFinding?(shown: Shown, finding: Whole['findings'][number]): Shown;
   /** Returns the page of a result of any status. Omitted by tools that have pages only for failures. */
-  pageOfResult?(origin: Origin, result: Result): Shown | undefined;
+  pageOfResult?(origin: ResultOrigin, result: Result): Shown | undefined;
   isShown(value: unknown): value is Shown;
   choiceOf(shown: Shown): { readonly label: string; readonly detail: string };
   show(shown: Shown, options?: { readonly preserveFocus: boolean }): void;
@@ -59,7 +59,7 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   /** The name of the scenario that a page shows. */
   nameOf(shown: Shown): string;
   /** Returns the new content of an open page after its scenario has rerun. `report` is undefined until the run ends. */
-  pageAfter(shown: Shown, origin: Origin, result: Result, report: Whole | undefined): Shown;
+  pageAfter(shown: Shown, origin: ResultOrigin, result: Result, report: Whole | undefined): Shown;
 }
 
 /** Reruns the test item with this id. `name` appears in the error if the item no longer exists. */

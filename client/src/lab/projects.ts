@@ -18,7 +18,7 @@ interface Manifest {
   readonly apps: string | undefined;
 }
 
-export const notOwn = '**/{deps,_build,node_modules,.elixir_ls}/**';
+export const excludedFoldersGlob = '**/{deps,_build,node_modules,.elixir_ls}/**';
 
 const isManifest = ({ path }: Uri): boolean => path.endsWith('/mix.exs');
 
@@ -49,7 +49,7 @@ export async function projectsAmong(files: readonly Uri[]): Promise<readonly Mix
     const obstacles = obstaclesOf({
       manifests: parts.map(({ text }) => text),
       configuration: await Promise.all(configuration.map(textOf)),
-      hasTests: (await workspace.findFiles(new RelativePattern(root, '**/*_test.exs'), notOwn, 1)).length > 0,
+      hasTests: (await workspace.findFiles(new RelativePattern(root, '**/*_test.exs'), excludedFoldersGlob, 1)).length > 0,
       isInRepository: await isInRepository(root),
     });
     projects.push({ root, label: workspace.asRelativePath(Uri.joinPath(root, 'mix.exs'), true).replace(/\/mix\.exs$/, ''), obstacles });

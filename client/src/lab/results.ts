@@ -4,12 +4,12 @@ import type { Place } from '../../../core/picture/types';
 import type { LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
 import type { Job } from './jobs';
 import { resultFor } from './later-run';
-import type { FailureOf, Origin, Presenter } from './presenter';
+import type { FailureOf, Presenter, ResultOrigin } from './presenter';
 import type { Squiggles } from './squiggles';
-import { childrenOf, isUnwrittenDrill, kindOf, markSurvived, rootOf, type Tree, withDescendants } from './tree';
+import { childrenOf, isBuiltInDrill, kindOf, markSurvived, rootOf, type TestTree, withDescendants } from './tree';
 
-export interface Views<Shown> {
-  readonly tree: Tree;
+export interface ResultViews<Shown> {
+  readonly tree: TestTree;
   readonly squiggles: Squiggles<Shown>;
   /** The failures of each item's last run, by the `contextValue` of their test messages. */
   readonly messages: Map<string, Shown>;
@@ -23,12 +23,12 @@ export interface Results<Event, Shown> {
   readonly outcome: { readonly findings: Shown[]; readonly pages: Shown[]; error?: string; summary?: string };
 }
 
-export function createResults<Result extends ScenarioResult, Whole extends Report, Shown extends Origin>(
+export function createResults<Result extends ScenarioResult, Whole extends Report, Shown extends ResultOrigin>(
   presenter: Presenter<Result, Whole, Shown>,
   job: Job,
   run: TestRun,
   token: CancellationToken,
-  { tree, squiggles, messages, pages }: Views<Shown>,
+  { tree, squiggles, messages, pages }: ResultViews<Shown>,
   progress: (message: string) => void,
 ): Results<LabEvent<Result, Whole>, Shown> {
   const root = rootOf(job.project);
@@ -37,7 +37,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
   /** The ids of the run's items when it started, including any that it later removes. */
   const asked = new Set(job.targets.flatMap(withDescendants).map(({ id }) => id));
   const outcome: Results<unknown, Shown>['outcome'] = { findings: [], pages: [] };
-  const originOf = ({ id }: TestItem): Origin => ({ root: root.toString(), item: id });
+  const originOf = ({ id }: TestItem): ResultOrigin => ({ root: root.toString(), item: id });
   const write = (text: string, item?: TestItem) => run.appendOutput(`${text}\n`.replace(/\r?\n/g, '\r\n'), undefined, item);
   const locationOf = ({ path, line }: Place) => new Location(Uri.joinPath(root, path), new Position(line - 1, 0));
 
@@ -53,7 +53,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     for (const scenario of scenarios) {
       const parent = parentOf(scenario);
       if (!parent) continue;
-      const isOne = kindOf(parent) === job.tool || isUnwrittenDrill(parent);
+      const isOne = kindOf(parent) === job.tool || isBuiltInDrill(parent);
       const isAlone = isOne && scenarios.every((other) => other === scenario || parentOf(other) !== parent);
       items.set(scenario.id, isAlone ? parent : tree.scenarioItem(parent, scenario));
     }
@@ -135,7 +135,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
 
   /** Handles the final report. Squiggles come from its findings, because only those respect the configuration and suppression comments. */
   function report(whole: Whole): void {
-    if (job.unwritten) presenter.onUnwrittenReport?.(job.unwritten.id, whole);
+    if (job.unwritten) presenter.onBuiltInReport?.(job.unwritten.id, whole);
     const only = presenter.resultOf?.(whole);
     if (only) {
       plan([only]);
@@ -162,9 +162,9 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     const [reason] = [...results.values()].flatMap((result) => (result.status === 'not-run' ? (presenter.reasonOf(result) ?? []) : []));
     if (whole.stopped === 'error' && reason !== undefined) outcome.error = reason;
     withdrawPasses(presenter.uncheckedIn?.(whole));
-    refuseGreen(whole.problems ?? []);
+    markInconclusive(whole.problems ?? []);
     updatePage(whole);
-    outcome.summary = [...tally([...results.values()]), ...(whole.problems ?? []), ...presenter.summaryOf(whole)].join('\n');
+    outcome.summary = [...statusCountLines([...results.values()]), ...(whole.problems ?? []), ...presenter.summaryOf(whole)].join('\n');
   }
 
   /** Given a `reason`, downgrades passed scenarios to "survived". VS Code allows changing a passed test to skipped within a run. */
@@ -182,7 +182,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
    * Marks items as errored if the run as a whole was inconclusive. Otherwise VS Code would show a parent of passed and skipped children as
    * green.
    */
-  function refuseGreen(problems: readonly string[]): void {
+  function markInconclusive(problems: readonly string[]): void {
     const isSaid = [...results.values()].some(({ status }) => status === 'inconclusive');
     if (problems.length === 0 || isSaid || token.isCancellationRequested) return;
     const message = `Inconclusive: ${problems.join('\n')}`;
@@ -236,7 +236,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
 }
 
 /** One line for each status that occurs, such as `Passed: 2 of 3`. */
-function tally(results: readonly ScenarioResult[]): readonly string[] {
+function statusCountLines(results: readonly ScenarioResult[]): readonly string[] {
   const labels: Readonly<Record<ScenarioResult['status'], string>> = {
     failed: 'Failed',
     inconclusive: 'Inconclusive',

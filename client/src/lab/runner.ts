@@ -2,17 +2,17 @@
 import { type CancellationToken, commands, Disposable, type TestRun, window } from 'vscode';
 import type { ConfirmCalls } from '../drill/explore-consent';
 import type { Invocation, LabCli, Report, ScenarioResult } from './cli';
-import { inEditorWords } from './events';
+import { rewordEventForEditor } from './events';
 import type { Job } from './jobs';
 import type { TrackRun } from './panel';
-import type { Origin, Presenter } from './presenter';
-import { createResults, type Views } from './results';
+import type { Presenter, ResultOrigin } from './presenter';
+import { createResults, type ResultViews } from './results';
 import { argumentsOf } from './settings';
 import type { Squiggles } from './squiggles';
 import { exploreFlag } from './tools';
-import type { Tree } from './tree';
+import type { TestTree } from './tree';
 
-export interface Ending {
+export interface JobOutcome {
   /** Opens the page of the first finding, or else of the first result that has one. */
   readonly showPage: (() => void) | undefined;
   readonly hasFinding: boolean;
@@ -21,21 +21,21 @@ export interface Ending {
 }
 
 export interface Runner extends Disposable {
-  run(job: Job, settings: Invocation, run: TestRun, token: CancellationToken, progress: (message: string) => void): Promise<Ending>;
+  run(job: Job, settings: Invocation, run: TestRun, token: CancellationToken, progress: (message: string) => void): Promise<JobOutcome>;
   readonly track: TrackRun;
   /** Forgets the results of the items whose id matches. */
   forget(matches: (id: string) => boolean): void;
 }
 
-export function createRunner<Result extends ScenarioResult, Whole extends Report, Shown extends Origin>(
+export function createRunner<Result extends ScenarioResult, Whole extends Report, Shown extends ResultOrigin>(
   presenter: Presenter<Result, Whole, Shown>,
   squiggles: Squiggles<Shown>,
   cli: LabCli,
-  tree: Tree,
+  tree: TestTree,
   confirmCalls: ConfirmCalls,
 ): Runner {
   const { tool, nothingToShow } = presenter;
-  const views: Views<Shown> = { tree, squiggles, messages: new Map(), pages: new Map() };
+  const views: ResultViews<Shown> = { tree, squiggles, messages: new Map(), pages: new Map() };
 
   /** The argument comes from a code action, from the button of a test message, or from the menu of an item. Without one, the user picks. */
   async function show(argument: unknown): Promise<void> {
@@ -67,7 +67,7 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
       if (explores) progress('Finding the functions to call');
       const consent = !explores || (await confirmCalls(invocation, token));
       if (consent === true) await cli.run(invocation, handle, token);
-      else if (consent) handle(inEditorWords({ type: 'error', message: consent.error }, invocation));
+      else if (consent) handle(rewordEventForEditor({ type: 'error', message: consent.error }, invocation));
       else for (const item of job.targets) run.skipped(item);
       // A run that was cancelled opens a page only for a finding.
       const [page] = [...outcome.findings, ...(token.isCancellationRequested ? [] : outcome.pages)];

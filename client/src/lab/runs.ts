@@ -13,17 +13,17 @@ import {
 } from 'vscode';
 import { askForDeploy, type Deploy } from '../drill/deploy';
 import type { Invocation, LabCli } from './cli';
-import { canRun, confirm } from './consent';
+import { canRun, confirmRun } from './consent';
 import { isDeploy, type Job, jobsOf, runKindOf, withDeploy } from './jobs';
-import type { Ending, Runner } from './runner';
+import type { JobOutcome, Runner } from './runner';
 import { type RunKind, runKinds, tools } from './tools';
-import { childrenOf, markSurvived, rootOf, type Tree } from './tree';
+import { childrenOf, markSurvived, rootOf, type TestTree } from './tree';
 
-interface Parts {
+interface RunDependencies {
   readonly context: ExtensionContext;
   readonly cli: LabCli;
   readonly controller: TestController;
-  readonly tree: Tree;
+  readonly tree: TestTree;
   readonly runners: Readonly<Record<RunKind, Runner>>;
 }
 
@@ -36,7 +36,7 @@ export interface Runs {
   inTurn(run: () => Promise<void>): Promise<void>;
 }
 
-export function createRuns({ context, cli, controller, tree, runners }: Parts): Runs {
+export function createRuns({ context, cli, controller, tree, runners }: RunDependencies): Runs {
   const profile = controller.createRunProfile('Run races and drills', TestRunProfileKind.Run, (request) => start(request), true);
   /** The tail of the run queue. Runs are serialised because each needs several nodes and would slow down the others. */
   let previous: Promise<unknown> = Promise.resolve();
@@ -63,7 +63,7 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
     const keyOf = (job: Job) => `${runKindOf(job)} ${job.project.id}`;
     const invocations = new Map<string, Invocation>();
     for (const [key, job] of new Map(jobsNow().map((job) => [keyOf(job), job]))) {
-      const invocation = await confirm(context, cli, runKindOf(job), rootOf(job.project));
+      const invocation = await confirmRun(context, cli, runKindOf(job), rootOf(job.project));
       if (!invocation) return;
       invocations.set(key, invocation);
     }
@@ -80,7 +80,7 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
       markSurvived(item, false);
       run.enqueued(item);
     }
-    const endings: Record<RunKind, Ending[]> = { race: [], drill: [], twoNodes: [] };
+    const endings: Record<RunKind, JobOutcome[]> = { race: [], drill: [], twoNodes: [] };
     // An extension cannot cancel the token of a test run, so the page's button needs a second one.
     const cancellation = new CancellationTokenSource();
     const { token } = cancellation;
@@ -114,7 +114,7 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
           endings[kind].push(ending);
         }
       });
-      for (const tool of runKinds) conclude(tool, endings[tool]);
+      for (const tool of runKinds) showJobOutcomes(tool, endings[tool]);
     } finally {
       for (const [kind, page] of pages) page.end(token.isCancellationRequested ? undefined : summaryOf(endings[kind]));
       run.end();
@@ -136,12 +136,12 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
 }
 
 /** The text for a run that has no result page, such as a race that passed or a project that did not compile. */
-function summaryOf(endings: readonly Ending[]): string | undefined {
+function summaryOf(endings: readonly JobOutcome[]): string | undefined {
   if (endings.some(({ showPage }) => showPage)) return undefined;
   return endings.flatMap(({ error, summary }) => (error === undefined ? (summary ?? []) : `Could not run: ${error}`)).join('\n\n');
 }
 
-function conclude(tool: RunKind, endings: readonly Ending[]): void {
+function showJobOutcomes(tool: RunKind, endings: readonly JobOutcome[]): void {
   (endings.find(({ hasFinding }) => hasFinding) ?? endings.find(({ showPage }) => showPage))?.showPage?.();
   const [error] = endings.flatMap((ending) => ending.error ?? []);
   if (error !== undefined)

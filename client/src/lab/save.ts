@@ -5,7 +5,7 @@ import type { LabFile, ReproduceArguments } from '../../../core/workspace/protoc
 import { exists } from '../folders';
 import type { ToolName } from './tools';
 
-export interface Saved {
+export interface SavedLabFile {
   readonly uri: Uri;
   readonly hasPlaceholder: boolean;
 }
@@ -20,7 +20,7 @@ export async function labFileUri(root: Uri, { name, text }: LabFile): Promise<Ur
 }
 
 /** Writes the file, unless an identical one exists, and opens it with the first TODO placeholder selected. */
-export async function saveLabFile(root: Uri, { name, text }: LabFile, viewColumn?: ViewColumn): Promise<Saved> {
+export async function saveLabFile(root: Uri, { name, text }: LabFile, viewColumn?: ViewColumn): Promise<SavedLabFile> {
   const uri = await labFileUri(root, { name, text });
   if (!(await exists(uri))) {
     await workspace.fs.writeFile(uri, new TextEncoder().encode(text));
@@ -44,7 +44,7 @@ export async function adviseIgnoreFilter(root: Uri, tool: ToolName): Promise<voi
 }
 
 /** Saves a race or drill file in the Mix project that contains the finding. */
-export async function saveForFinding({ uri, ...file }: ReproduceArguments): Promise<Saved | undefined> {
+export async function saveForFinding({ uri, ...file }: ReproduceArguments): Promise<SavedLabFile | undefined> {
   const root = await mixProjectOf(Uri.parse(uri, true));
   if (root) return saveLabFile(root, file);
   void window.showErrorMessage('Races and drills run in a Mix project, and there is no mix.exs above this file.');

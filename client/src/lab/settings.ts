@@ -1,5 +1,5 @@
 /** Converts the editor's settings to flags of `netsplit race` and `netsplit drill`. */
-import { ways } from '../../webview/wording';
+import { flagEquivalents } from '../../webview/wording';
 import { exploreFlag, type RunKind, type ToolName, tools } from './tools';
 
 export interface Settings {
@@ -8,7 +8,7 @@ export interface Settings {
   readonly described: readonly string[];
 }
 
-function namesFlag(args: readonly string[], flag: string): boolean {
+function includesFlag(args: readonly string[], flag: string): boolean {
   return args.some((each) => each === flag || each.startsWith(`${flag}=`));
 }
 
@@ -19,9 +19,9 @@ function namesFlag(args: readonly string[], flag: string): boolean {
 export function settingsOf(tool: RunKind, read: (setting: string) => unknown): Settings {
   const valuesOf = (setting: string) => [read(setting) ?? []].flat().map(String);
   const own = valuesOf(`${tool}.arguments`);
-  const set = Object.entries(ways[tool]).flatMap(([name, { setting }]) => {
+  const set = Object.entries(flagEquivalents[tool]).flatMap(([name, { setting }]) => {
     const value = setting && read(setting);
-    if (!setting || !value || (!Array.isArray(value) && namesFlag(own, `--${name}`))) return [];
+    if (!setting || !value || (!Array.isArray(value) && includesFlag(own, `--${name}`))) return [];
     const values = valuesOf(setting).filter((each) => each !== '');
     const args = value === true ? [`--${name}`] : values.map((each) => `--${name}=${each}`);
     return args.length > 0 ? [{ args, line: `netsplit.${setting}: ${values.join(', ')}` }] : [];
@@ -33,11 +33,12 @@ export function settingsOf(tool: RunKind, read: (setting: string) => unknown): S
 }
 
 /** Flags that apply only with `--explore`. Each takes a value. */
-const shaping = ['--explore-with', '--explore-without', '--seed'];
+const exploreOnlyFlags = ['--explore-with', '--explore-without', '--seed'];
 
 /** Combines the job's arguments with those from the settings. `--explore` is dropped from the settings, so Run All Tests never explores. */
 export function argumentsOf(tool: ToolName, ofJob: readonly string[], ofSettings: readonly string[]): readonly string[] {
-  const isShaping = (each: string, index: number) => shaping.some((flag) => namesFlag([each], flag) || ofSettings[index - 1] === flag);
+  const isShaping = (each: string, index: number) =>
+    exploreOnlyFlags.some((flag) => includesFlag([each], flag) || ofSettings[index - 1] === flag);
   const applies = (each: string, index: number) => each !== exploreFlag && (ofJob.includes(exploreFlag) || !isShaping(each, index));
   return [...ofJob, ...tools[tool].args, ...(tool === 'drill' ? ofSettings.filter(applies) : ofSettings)];
 }

@@ -17,9 +17,9 @@ import {
 } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import { explainCommand } from '../../../core/workspace/protocol';
-import type { Confirmed } from '../confirmed';
+import type { ConfirmedFindingFilter } from '../confirmed';
 import type { Finding, Region } from './cli';
-import type { Origin } from './presenter';
+import type { ResultOrigin } from './presenter';
 import type { RunKind } from './tools';
 
 const severities: Readonly<Record<Finding['severity'], DiagnosticSeverity>> = {
@@ -44,7 +44,7 @@ export interface SquiggleOptions<Shown> {
   /** Returns the commands for the light bulb menu. Each receives `shown` as its argument. */
   commandsOf(shown: Shown): readonly Command[];
   /** Hides confirmed lint findings. Only races pass this. */
-  readonly confirmed?: Confirmed | undefined;
+  readonly confirmed?: ConfirmedFindingFilter | undefined;
 }
 
 export interface Squiggles<Shown> extends Disposable {
@@ -60,7 +60,10 @@ export interface Squiggles<Shown> extends Disposable {
   failures(): readonly Shown[];
 }
 
-export function createSquiggles<Shown extends Origin>(tool: RunKind, { commandsOf, confirmed }: SquiggleOptions<Shown>): Squiggles<Shown> {
+export function createSquiggles<Shown extends ResultOrigin>(
+  tool: RunKind,
+  { commandsOf, confirmed }: SquiggleOptions<Shown>,
+): Squiggles<Shown> {
   const source = `netsplit ${tool === 'race' ? tool : 'drill'}`;
   const collection = languages.createDiagnosticCollection(`netsplit ${tool}`);
   let squiggles: readonly Squiggle<Shown>[] = [];

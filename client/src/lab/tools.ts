@@ -6,7 +6,7 @@ export type ToolName = 'race' | 'drill';
 export type RunKind = ToolName | 'twoNodes';
 
 /** A test item that needs no race or drill file. It is slow, so it runs only when selected directly. */
-export interface Unwritten {
+export interface BuiltInItem {
   readonly kind: 'tests' | 'twoNodes' | 'application' | 'explore' | 'deploy';
   readonly label: string;
   readonly argument: string;
@@ -23,7 +23,7 @@ export interface Tool {
   /** Completes the consent dialog's sentence "Netsplit will compile the Mix project …". */
   readonly effect: string;
   /** The built-in item that the tool's palette command runs. */
-  readonly unwritten: Unwritten;
+  readonly unwritten: BuiltInItem;
   /** CLI arguments passed on every run. */
   readonly args: readonly string[];
   /** Advice for a project without race or drill files. */
@@ -70,7 +70,7 @@ export const tools: Readonly<Record<ToolName, Tool> & { twoNodes: Omit<Tool, 'wi
 export const exploreFlag = '--explore';
 
 /** In the order of the Testing view. */
-export const unwrittenItems: readonly Unwritten[] = [
+export const builtInItems: readonly BuiltInItem[] = [
   tools.race.unwritten,
   tools.twoNodes.unwritten,
   tools.drill.unwritten,

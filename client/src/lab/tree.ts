@@ -8,22 +8,22 @@ import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import { type DrillsInFile, drillsInFile, type RacesInFile, racesInFile } from '../../../core/workspace/protocol';
 import { exists, pathWithin } from '../folders';
 import type { LabCli, Scenario } from './cli';
-import { describesProject, type MixProject, notOwn, projectsAmong } from './projects';
+import { describesProject, excludedFoldersGlob, type MixProject, projectsAmong } from './projects';
 import { textAt } from './save';
-import { type ToolName, toolNames, type Unwritten, unwrittenItems } from './tools';
+import { type BuiltInItem, builtInItems, type ToolName, toolNames } from './tools';
 
 /** A `scenario` item is created by a run. It is one pair of a race's `calls`, or was recorded from the tests. */
-export type Kind = 'project' | 'file' | ToolName | Unwritten['kind'] | 'scenario';
+export type TestItemKind = 'project' | 'file' | ToolName | BuiltInItem['kind'] | 'scenario';
 
-export const kindOf = ({ id }: Pick<TestItem, 'id'>): Kind => id.slice(0, id.indexOf(' ')) as Kind;
+export const kindOf = ({ id }: Pick<TestItem, 'id'>): TestItemKind => id.slice(0, id.indexOf(' ')) as TestItemKind;
 
 /** Whether the item is a race or drill file, or a declaration in one. */
-export const isWritten = (item: TestItem): boolean => ['file', ...toolNames].includes(kindOf(item));
+export const isFileBacked = (item: TestItem): boolean => ['file', ...toolNames].includes(kindOf(item));
 
-export const isUnwrittenDrill = (item: TestItem): boolean => ['twoNodes', 'application', 'explore', 'deploy'].includes(kindOf(item));
+export const isBuiltInDrill = (item: TestItem): boolean => ['twoNodes', 'application', 'explore', 'deploy'].includes(kindOf(item));
 
 /** Returns the tool that runs the item. Not meaningful for a project item. */
-export const toolOf = (item: TestItem): ToolName => (isUnwrittenDrill(item) || item.uri?.path.endsWith('.drill.exs') ? 'drill' : 'race');
+export const toolOf = (item: TestItem): ToolName => (isBuiltInDrill(item) || item.uri?.path.endsWith('.drill.exs') ? 'drill' : 'race');
 
 export const childrenOf = (items: TestItemCollection): readonly TestItem[] => [...items].map(([, item]) => item);
 
@@ -36,7 +36,7 @@ export const rootOf = (item: TestItem): Uri => Uri.parse(projectOf(item).id.slic
 /** The id of a race or a drill in a file. */
 export const declaredId = (tool: ToolName, file: Uri, name: string): string => `${tool} ${file} ${JSON.stringify(name)}`;
 
-export const unwrittenId = (kind: Unwritten['kind'], root: Uri | string): string => `${kind} ${root}`;
+export const builtInItemId = (kind: BuiltInItem['kind'], root: Uri | string): string => `${kind} ${root}`;
 
 const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit(?:\/[^/.][^/]*)+\.(?:race|drill)\.exs$/.test(path);
 const isWatched = (uri: Uri): boolean =>
@@ -53,7 +53,7 @@ export function markSurvived(item: TestItem, hasSurvived: boolean): void {
   item.label = hasSurvived ? label + survivedMark : label;
 }
 
-export interface Tree extends Disposable {
+export interface TestTree extends Disposable {
   /** Resolves when the items show every change that was made before the call. */
   settled(): Promise<void>;
   /** Returns all Mix projects, including those that have no item because nothing can run in them. */
@@ -64,7 +64,7 @@ export interface Tree extends Disposable {
 }
 
 /** `onChange` is called after items may have been removed. */
-export function createTree(controller: TestController, client: BaseLanguageClient, cli: LabCli, onChange: () => void): Tree {
+export function createTree(controller: TestController, client: BaseLanguageClient, cli: LabCli, onChange: () => void): TestTree {
   let queue = Promise.resolve();
   const waiting = new Set<string>();
   const requested = new Set<string>();
@@ -112,11 +112,11 @@ export function createTree(controller: TestController, client: BaseLanguageClien
 
   async function scan(): Promise<void> {
     const patterns = '{**/mix.exs,**/config/**/*.exs,**/test/netsplit/**/*.race.exs,**/test/netsplit/**/*.drill.exs}';
-    const files = (await workspace.findFiles(patterns, notOwn)).filter(isWatched);
+    const files = (await workspace.findFiles(patterns, excludedFoldersGlob)).filter(isWatched);
     mixProjects = await projectsAmong(files);
     const projects: TestItem[] = [];
     for (const { root, label, obstacles } of workspace.isTrusted && !cli.isOnWindows ? mixProjects : []) {
-      const offered = unwrittenItems.filter(({ kind }) => !obstacles[kind] || requested.has(unwrittenId(kind, root)));
+      const offered = builtInItems.filter(({ kind }) => !obstacles[kind] || requested.has(builtInItemId(kind, root)));
       const written = files.filter(isLabFile).flatMap((uri) => {
         // Match `test/netsplit` in the project root or in an umbrella child.
         const [, folder, child, name] = /^([^/]+\/([^/]+)\/)??test\/netsplit\/(.+)$/.exec(pathWithin(root, uri) ?? '') ?? [];
@@ -129,8 +129,8 @@ export function createTree(controller: TestController, client: BaseLanguageClien
       // Use the label, not a description, which a screen reader would read instead of the label.
       project.label = label;
       const kept = offered.map((unwritten) => {
-        const item = ensure(project.children, unwrittenId(unwritten.kind, root), unwritten.label);
-        item.sortText = `1 ${unwrittenItems.indexOf(unwritten)}`;
+        const item = ensure(project.children, builtInItemId(unwritten.kind, root), unwritten.label);
+        item.sortText = `1 ${builtInItems.indexOf(unwritten)}`;
         return item;
       });
       for (const { uri, name } of written) {

@@ -3,7 +3,7 @@ import { type Command, commands, Disposable, type ExtensionContext, ProgressLoca
 import { type Fix, isShownRace, type ShownRace } from '../../webview/race/messages';
 import { offerEdits } from '../design/edits';
 import type { Invocation, LabCli, Report, ScenarioResult } from '../lab/cli';
-import { canRun, confirm } from '../lab/consent';
+import { canRun, confirmRun } from '../lab/consent';
 import { jobsOf } from '../lab/jobs';
 import { progressText } from '../lab/results';
 import type { Runs } from '../lab/runs';
@@ -13,9 +13,9 @@ import { kindOf } from '../lab/tree';
 import { saveOpenFiles } from '../lab/unsaved-files';
 import { findFixCommand, previewFixCommand, type RacePanel } from './panel';
 
-export const findFix: Command = { title: 'Find a fix', command: findFixCommand };
+export const findFixAction: Command = { title: 'Find a fix', command: findFixCommand };
 
-interface Parts extends Pick<Runs, 'inTurn'> {
+interface FixDependencies extends Pick<Runs, 'inTurn'> {
   readonly context: ExtensionContext;
   readonly cli: LabCli;
   readonly pages: RacePanel;
@@ -25,7 +25,7 @@ interface Parts extends Pick<Runs, 'inTurn'> {
 }
 
 /** Registers the commands that find and preview a fix. Their argument is a `ShownRace` with a failure. */
-export function registerFixes(parts: Parts): Disposable {
+export function registerFixes(parts: FixDependencies): Disposable {
   const { context, cli, pages, squigglesOf } = parts;
   const searching = new Set<string>();
 
@@ -38,14 +38,14 @@ export function registerFixes(parts: Parts): Disposable {
     // Run the scenario's parent item: a fix must not break sibling scenarios, and a derived scenario needs several tests.
     const [job] = item ? jobsOf([kindOf(item) === 'scenario' && item.parent ? item.parent : item]) : [];
     if (!job) return void window.showErrorMessage(`“${scenario.name}” is no longer in the Testing view. Run it again from there.`);
-    const invocation = await confirm(context, cli, kind, root);
+    const invocation = await confirmRun(context, cli, kind, root);
     if (!invocation || !(await saveOpenFiles(root))) return;
     const place = `${failure.path}:${squigglesOf(shown).lineOf(shown.root, failure)}`;
     const key = `${shown.root} ${place}`;
     if (searching.has(key)) return void window.showInformationMessage(`Netsplit is already looking for a fix for ${place}.`);
     searching.add(key);
     const args = argumentsOf(job.tool, job.args, invocation.args);
-    const fix = await Promise.resolve(search(parts, { ...invocation, args }, place)).finally(() => searching.delete(key));
+    const fix = await Promise.resolve(searchForFix(parts, { ...invocation, args }, place)).finally(() => searching.delete(key));
     if (!fix) return;
     pages.show({ ...shown, fix }, { preserveFocus: true });
     await preview({ ...shown, fix });
@@ -61,7 +61,7 @@ export function registerFixes(parts: Parts): Disposable {
       folder: Uri.parse(root, true),
       edits: fix.files.map(({ path, before, after }) => ({ path, before: before ?? undefined, text: after })),
       name: 'the fix',
-      again: findFix.title,
+      again: findFixAction.title,
       async onApplied() {
         // Remove the squiggle without a rerun: the race already passed with exactly this code.
         squigglesOf(shown).remove(root, failure);
@@ -82,7 +82,7 @@ interface FixReport extends Report {
 }
 
 /** Runs the CLI to find a fix. Returns undefined if cancelled, or after showing why there is no result. */
-function search({ cli, inTurn }: Parts, invocation: Invocation, place: string): Thenable<Fix | undefined> {
+function searchForFix({ cli, inTurn }: FixDependencies, invocation: Invocation, place: string): Thenable<Fix | undefined> {
   const args = [...invocation.args, '--diff', `--finding=${place}`];
   const options = { location: ProgressLocation.Notification, title: `Finding a fix for ${place}`, cancellable: true };
   return window.withProgress(options, async (progress, token) => {

@@ -2,10 +2,10 @@
 import type { ExtensionContext } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import { callName } from '../../../core/text/race-calls';
-import { counted } from '../../../core/text/words';
-import { type Failure, isShownRace, type ShownRace, shownFormat } from '../../webview/race/messages';
+import { countWithNoun } from '../../../core/text/words';
+import { type Failure, isShownRace, pageStateVersion, type ShownRace } from '../../webview/race/messages';
 import type { Finding, Report, ScenarioResult } from '../lab/cli';
-import type { Origin, Presenter, RunAgain } from '../lab/presenter';
+import type { Presenter, ResultOrigin, RunAgain } from '../lab/presenter';
 import { kindOf } from '../lab/tree';
 import { createRacePanel } from './panel';
 
@@ -41,7 +41,7 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
     reasonOf: ({ reason }) => reason,
     durationOf: ({ durationMs }) => durationMs,
     linesOf: ({ name, status, reason, failures, schedules, crashes, notes }) => [
-      `${name}: ${status === 'passed' ? 'no failure' : status.replace('-', ' ')}${reason === undefined ? ` after ${sizeOf(schedules, crashes)}` : `: ${reason}`}`,
+      `${name}: ${status === 'passed' ? 'no failure' : status.replace('-', ' ')}${reason === undefined ? ` after ${describeRunCounts(schedules, crashes)}` : `: ${reason}`}`,
       ...failures.flatMap((failure) => [failure.message, ...stepLines(failure), ...failure.differences]),
       ...notes,
     ],
@@ -72,7 +72,12 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
         );
         return finding ? withFinding(page, finding) : page;
       }
-      const outcome = { status, ...(reason !== undefined && { reason }), tried: triedIn(result), coverage: report?.coverage ?? [] };
+      const outcome = {
+        status,
+        ...(reason !== undefined && { reason }),
+        tried: describeAttempts(result),
+        coverage: report?.coverage ?? [],
+      };
       const notes = [...failures.map(({ message, path, line }) => `${path}:${line}: ${message}`), ...result.notes];
       return { ...pageOf(origin, { ...result, notes }), outcome };
     },
@@ -83,23 +88,23 @@ function withFinding(shown: ShownRace, { race: { confirms = [], sameCause = [] }
   return shown.failure ? { ...shown, failure: { ...shown.failure, confirms, sameCause } } : shown;
 }
 
-function pageOf({ root, item }: Origin, { name, notes, path, line }: RaceResult): ShownRace {
+function pageOf({ root, item }: ResultOrigin, { name, notes, path, line }: RaceResult): ShownRace {
   const scenario = { name, notes, ...(path !== undefined && line !== undefined && { path, line }) };
-  return { format: shownFormat, root, item, scenario, isSaved: kindOf({ id: item }) === 'race' };
+  return { format: pageStateVersion, root, item, scenario, isSaved: kindOf({ id: item }) === 'race' };
 }
 
-function triedIn({ status, schedules, crashes, nodes, accepted }: RaceResult): readonly string[] {
+function describeAttempts({ status, schedules, crashes, nodes, accepted }: RaceResult): readonly string[] {
   if (status !== 'passed') return [];
   const where = nodes.map((count) => (count === 1 ? 'on one node' : 'on two nodes')).join(' and ');
   return [
-    ...(nodes.length > 0 ? [`The two calls ran in ${counted(schedules, 'order')}, ${where}.`] : []),
-    ...(crashes ? [`A call was killed at ${counted(crashes, 'point')}, and retried.`] : []),
+    ...(nodes.length > 0 ? [`The two calls ran in ${countWithNoun(schedules, 'order')}, ${where}.`] : []),
+    ...(crashes ? [`A call was killed at ${countWithNoun(crashes, 'point')}, and retried.`] : []),
     ...(accepted.length > 0 ? [`These kinds of failure occurred, and are accepted: ${accepted.join(', ')}.`] : []),
   ];
 }
 
-function sizeOf(schedules: number, crashes = 0): string {
-  const points = counted(crashes, 'crash point');
+function describeRunCounts(schedules: number, crashes = 0): string {
+  const points = countWithNoun(crashes, 'crash point');
   return schedules === 0 ? points : `${schedules} runs${crashes > 0 ? ` and ${points}` : ''}`;
 }
 

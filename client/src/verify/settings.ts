@@ -4,7 +4,7 @@ import { exploreFlag, type ToolName } from '../lab/tools';
 type Variables = Readonly<Record<string, string>>;
 
 /** Flags of `race` and `drill` that choose what to run or write a file. Every other flag is passed on, so `--offline` is never lost. */
-const notForVerify = new Set([
+const flagsExcludedFromVerify = new Set([
   ...['--from-tests', '--changed-since', '--no-files', '--from', '--render'],
   ...['--call', '--setup', '--observe', '--write', '--at-most-one', '--always', '--eventually'],
   ...[exploreFlag, '--explore-list', '--explore-with', '--explore-without', '--seed'],
@@ -18,7 +18,7 @@ export function verifyArguments(args: readonly string[]): readonly string[] {
     if (argument.startsWith('--')) flags.push([argument]);
     else flags.at(-1)?.push(argument);
   }
-  const kept = flags.filter(([flag = '']) => !notForVerify.has(flag.replace(/=.*/s, '')));
+  const kept = flags.filter(([flag = '']) => !flagsExcludedFromVerify.has(flag.replace(/=.*/s, '')));
   return [...new Map(kept.map((flag) => [flag.join('='), flag])).values()].flat();
 }
 

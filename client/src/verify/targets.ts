@@ -5,18 +5,18 @@ import type { ShownRace } from '../../webview/race/messages';
 import { unsavedDrillFile } from '../drill/presenter';
 import { exists } from '../folders';
 import { labFileUri, saveLabFile } from '../lab/save';
-import { childrenOf, isWritten } from '../lab/tree';
+import { childrenOf, isFileBacked } from '../lab/tree';
 
-export type ItemWith = (id: string) => Promise<TestItem | undefined>;
+export type FindTestItem = (id: string) => Promise<TestItem | undefined>;
 
 /** Returns the test item to verify for a failure's page. Returns an empty list if the user declines, or after showing an error. */
 export async function targetsOfPage(
   context: ExtensionContext,
   shown: ShownRace | ShownDrill,
-  itemWith: ItemWith,
+  itemWith: FindTestItem,
 ): Promise<readonly TestItem[]> {
   const item = await itemWith(shown.item);
-  const written = [item, item?.parent].find((each) => each && isWritten(each));
+  const written = [item, item?.parent].find((each) => each && isFileBacked(each));
   if (written) return [written];
   const { tool, name, file } = isShownDrill(shown)
     ? { tool: 'drill', name: shown.picture.name, file: unsavedDrillFile(context, shown.item) }
@@ -44,7 +44,7 @@ export async function targetsOfPage(
 /** All race files and drill files of one project, which the user picks if several have any. */
 export async function targetsInProject(projects: readonly TestItem[]): Promise<readonly TestItem[]> {
   const choices = projects
-    .map(({ label, children }) => ({ label, files: childrenOf(children).filter(isWritten) }))
+    .map(({ label, children }) => ({ label, files: childrenOf(children).filter(isFileBacked) }))
     .filter(({ files }) => files.length > 0);
   if (choices.length === 0)
     void window.showInformationMessage(

@@ -1,23 +1,23 @@
 /** Converts the report of `netsplit verify` into the data for the result page. See docs/verify.md. */
 import type { Verification } from '../../webview/messages';
-import { inEditor } from '../../webview/wording';
+import { rewordForEditor } from '../../webview/wording';
 import type { Report } from '../lab/cli';
 
 type Version = 'before' | 'after';
-type Amounts = Readonly<Record<string, number>>;
+type StatusCounts = Readonly<Record<string, number>>;
 
 interface Check extends Partial<Record<Version, { readonly status: string }>> {
   readonly kind: 'race' | 'drill' | 'default';
   readonly name: string;
 }
 
-const labels = { worse: 'Worse', 'not-fixed': 'Not fixed', unknown: 'Cannot tell', accepted: 'Accepted', note: 'Note' } as const;
+const reasonLabels = { worse: 'Worse', 'not-fixed': 'Not fixed', unknown: 'Cannot tell', accepted: 'Accepted', note: 'Note' } as const;
 
 export interface VerifyReport extends Report, Pick<Verification, 'verdict' | 'conclusion'> {
-  readonly reasons: readonly (Verification['reasons'][number] & { readonly kind: keyof typeof labels })[];
+  readonly reasons: readonly (Verification['reasons'][number] & { readonly kind: keyof typeof reasonLabels })[];
   readonly against: { readonly ref: string; readonly commit: string };
   readonly checks: readonly Check[];
-  readonly tests?: Partial<Record<Version, Amounts>>;
+  readonly tests?: Partial<Record<Version, StatusCounts>>;
 }
 
 /** The verdict `fixed` does not imply this: an already suppressed failure may remain. */
@@ -30,7 +30,10 @@ export function verificationOf({ verdict, conclusion, reasons, against, checks, 
   return {
     verdict,
     conclusion,
-    reasons: reasons.map(({ kind, message, ...place }) => ({ ...place, message: `${labels[kind]}: ${inEditor(message, 'verify')}` })),
+    reasons: reasons.map(({ kind, message, ...place }) => ({
+      ...place,
+      message: `${reasonLabels[kind]}: ${rewordForEditor(message, 'verify')}`,
+    })),
     against: against.commit.startsWith(against.ref) ? commit : `${against.ref} (${commit})`,
     checks: [
       ...checks.filter(({ kind }) => kind !== 'default').map((check) => row(check.name, (version) => check[version]?.status)),
@@ -44,12 +47,12 @@ function row(name: string, cell: (version: Version) => string | undefined): Veri
   return { name, before: cell('before') || 'not run', after: cell('after') || 'not run' };
 }
 
-function countStatuses(checks: readonly Check[], version: Version): Amounts {
+function countStatuses(checks: readonly Check[], version: Version): StatusCounts {
   const statuses = checks.flatMap((check) => check[version]?.status ?? []).sort();
   return Object.fromEntries(statuses.map((status) => [status, statuses.filter((each) => each === status).length]));
 }
 
-function describe(amounts: Amounts = {}): string {
+function describe(amounts: StatusCounts = {}): string {
   return Object.entries(amounts)
     .flatMap(([status, count]) => (count > 0 ? `${count} ${status}` : []))
     .join(', ');

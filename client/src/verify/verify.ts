@@ -21,19 +21,19 @@ import { progressText } from '../lab/results';
 import type { Runner } from '../lab/runner';
 import type { Runs } from '../lab/runs';
 import { type ToolName, toolNames, tools } from '../lab/tools';
-import { childrenOf, projectOf, rootOf, type Tree, toolOf, withDescendants } from '../lab/tree';
+import { childrenOf, projectOf, rootOf, type TestTree, toolOf, withDescendants } from '../lab/tree';
 import { saveOpenFiles } from '../lab/unsaved-files';
 import { openLine } from '../panels';
-import { type ItemWith, targetsInProject, targetsOfPage } from './targets';
+import { type FindTestItem, targetsInProject, targetsOfPage } from './targets';
 import { haveAllFilesPassed, type VerifyReport, verificationOf } from './verdict';
 
-interface Parts extends Pick<Runs, 'inTurn'> {
+interface VerifyDependencies extends Pick<Runs, 'inTurn'> {
   readonly context: ExtensionContext;
   readonly cli: LabCli;
   readonly controller: TestController;
-  readonly tree: Tree;
+  readonly tree: TestTree;
   readonly runners: Readonly<Record<ToolName, Runner>>;
-  readonly itemWith: ItemWith;
+  readonly itemWith: FindTestItem;
 }
 
 interface Request {
@@ -45,7 +45,7 @@ interface Request {
 }
 
 /** Registers the command. Its argument is a failure's page data; without one, it verifies all race and drill files of a project. */
-export function registerVerify(parts: Parts): Disposable {
+export function registerVerify(parts: VerifyDependencies): Disposable {
   return commands.registerCommand(verifyCommand, async (argument: unknown) => {
     if (!canRun(parts.cli)) return;
     await parts.tree.settled();
@@ -57,7 +57,7 @@ export function registerVerify(parts: Parts): Disposable {
   });
 }
 
-async function verify(parts: Parts, request: Request): Promise<void> {
+async function verify(parts: VerifyDependencies, request: Request): Promise<void> {
   const { context, cli, controller, tree, runners, inTurn } = parts;
   const { targets, against, origin } = request;
   const [first] = targets;
@@ -140,7 +140,7 @@ function runCli(
 }
 
 /** Asks for another base commit and verifies again. Needed once the fix is committed, because `HEAD` then no longer has the bug. */
-async function verifyAgainstOther(parts: Parts, request: Request): Promise<void> {
+async function verifyAgainstOther(parts: VerifyDependencies, request: Request): Promise<void> {
   const against = await window.showInputBox({
     title: 'Verify against another commit',
     prompt: 'A commit, branch or tag that still has the bug',

@@ -2,11 +2,11 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { rivalIn } from '../../../design/decide/decide';
 import { whyNot } from '../../../design/decide/shortlist';
-import type { Considered } from '../../../design/decide/types';
+import type { ConsideredOption } from '../../../design/decide/types';
 import { keptExplanation, keptTitle } from '../../../design/show/answer';
 import { titleOf } from '../../../design/show/report';
-import { simulatedIn } from '../../../design/simulate/scenario-for';
-import { eyebrow, listSection, section, sign, title } from '../parts';
+import { simulatedOptionOf } from '../../../design/simulate/scenario-for';
+import { eyebrow, listSection, section, title, toneIcon } from '../parts';
 import { prose, steps } from '../prose';
 import { codeView } from './code';
 import { evaluationTabs } from './evaluation';
@@ -18,11 +18,11 @@ import { tradeOffFigure } from './trade-off';
 
 export function answerView(page: DecidedPage): TemplateResult {
   const { decision, selected } = page;
-  const tabs = [{ id: 'decision', title: 'Decision', content: () => firstScreen(page) }, ...evaluationTabs(page)];
+  const tabs = [{ id: 'decision', title: 'Decision', content: () => decisionTab(page) }, ...evaluationTabs(page)];
   return html`
     <header>
       <div class="verdict" aria-live="polite">
-        <div class="first-line">${eyebrow('Design', titleOf(decision.situation))}${standing(page)}</div>
+        <div class="first-line">${eyebrow('Design', titleOf(decision.situation))}${recommendationStatus(page)}</div>
         ${title(prose(selected.sentence))}
         <p>${capBadge(selected.guarantee)} ${prose(selected.guarantee.scope)}</p>
       </div>
@@ -35,7 +35,7 @@ export function answerView(page: DecidedPage): TemplateResult {
 }
 
 /** Shows whether the selected option is the recommended one. If not, adds a link back to the recommendation. */
-function standing({ decision: { nothingFits }, selected, recommended, pick, focus, view }: DecidedPage): TemplateResult {
+function recommendationStatus({ decision: { nothingFits }, selected, recommended, pick, focus, view }: DecidedPage): TemplateResult {
   if (!nothingFits && selected.option === recommended.option)
     return html`<p class="standing badge good">${view.notice ? 'Recommended for the saved answers' : 'Recommended'}</p>`;
   const back = () => {
@@ -50,7 +50,7 @@ function standing({ decision: { nothingFits }, selected, recommended, pick, focu
 
 function actions({ decision, selected, code, ask }: DecidedPage): TemplateResult {
   const hasFiles = code.files.length > 0;
-  const simulated = simulatedIn(decision);
+  const simulated = simulatedOptionOf(decision);
   const standIn = html`<span class="note">The simulator has no model of this option, and shows ${simulated ? html`“${prose(simulated.name)}”` : 'its examples'}.</span>`;
   const request = (type: 'create-files' | 'save' | 'simulate') => () => ask({ type, answers: decision.situation });
   return html`<div class="actions">
@@ -61,14 +61,14 @@ function actions({ decision, selected, code, ask }: DecidedPage): TemplateResult
   </div>`;
 }
 
-function firstScreen(page: DecidedPage): TemplateResult {
+function decisionTab(page: DecidedPage): TemplateResult {
   const { decision, selected, recommended } = page;
   const isPicked = selected.option !== recommended.option;
   const rival = rivalIn(decision);
   const [risk] = selected.watch;
   const scores = html`<ul class="plain scores">
-    ${scored(selected)} ${rival ? scored(rival, isPicked ? 'Recommended: ' : 'Runner-up: ') : nothing}
-    ${whyNot(decision).map(({ name, why }) => html`<li>${sign('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
+    ${scoreListItem(selected)} ${rival ? scoreListItem(rival, isPicked ? 'Recommended: ' : 'Runner-up: ') : nothing}
+    ${whyNot(decision).map(({ name, why }) => html`<li>${toneIcon('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
   </ul>`;
   return html`
     <div class="figures">
@@ -81,7 +81,7 @@ function firstScreen(page: DecidedPage): TemplateResult {
     </div>
     ${risk === undefined ? nothing : html`<p class="callout caution"><strong>What goes wrong:</strong> ${prose(risk)}</p>`}
     ${section('Steps', steps(selected.steps))}
-    ${listSection(keptTitle, decision.situation.kept ?? [], keptView)}
+    ${listSection(keptTitle, decision.situation.kept ?? [], keptAnswersView)}
     ${codeView(page)}
   `;
 }
@@ -91,10 +91,10 @@ function assumptions({ decision: { assumed } }: DecidedPage): TemplateResult | t
   return html`<p class="costs assumptions"><strong>This advice assumes:</strong> ${prose(assumed.map(({ text }) => text).join(' '))}</p>`;
 }
 
-function keptView(kept: readonly string[]): TemplateResult {
+function keptAnswersView(kept: readonly string[]): TemplateResult {
   return html`<p>${keptExplanation}</p><ul>${kept.map((answer) => html`<li><code>${answer}</code></li>`)}</ul>`;
 }
 
-function scored({ name, score, why }: Considered, before = ''): TemplateResult {
+function scoreListItem({ name, score, why }: ConsideredOption, before = ''): TemplateResult {
   return html`<li><span class="score"><strong>${score}</strong>/10</span> <span>${before}<strong>${prose(name)}</strong>. ${prose(why)}</span></li>`;
 }

@@ -1,8 +1,8 @@
 /** The generated files of the selected option, how far they were tested, and what is left to do by hand. */
 import { html, nothing, type TemplateResult } from 'lit';
-import { startText } from '../../../design/code/code';
+import { childrenToStartText } from '../../../design/code/code';
 import type { CodeFile } from '../../../design/code/types';
-import { listing, section, sign } from '../parts';
+import { listing, section, toneIcon } from '../parts';
 import { bullets, prose } from '../prose';
 import type { DecidedPage } from './model';
 import { tabsView } from './tabs';
@@ -11,11 +11,11 @@ export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
   const { code } = page;
   const { files, none, notes, tested } = code;
   if (files.length === 0) return none === undefined ? nothing : section('Code', html`<p>${prose(none)}</p>`);
-  const start = files.some(({ path }) => path.endsWith('/application.ex')) ? undefined : startText(code);
+  const start = files.some(({ path }) => path.endsWith('/application.ex')) ? undefined : childrenToStartText(code);
   const tabs = files.map((file) => ({ id: file.path, title: shortName(file, files), content: () => fileView(page, file) }));
   return html`<section class="code">
     <h2>Code</h2>
-    ${tested ? html`<p class="tested">${sign(tested.level === 'compiled' ? 'caution' : 'good')} ${prose(tested.text)}</p>` : nothing}
+    ${tested ? html`<p class="tested">${toneIcon(tested.level === 'compiled' ? 'caution' : 'good')} ${prose(tested.text)}</p>` : nothing}
     ${notes.length > 0 || start ? bullets([...(start ? [start] : []), ...notes]) : nothing}
     ${tabsView({ name: 'files', label: 'Files', open: page.view.file, select: (file) => page.setView({ file }) }, tabs)}
   </section>`;

@@ -2,7 +2,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { AlgorithmVerdict, ComparedOption } from '../../../design/evaluate/types';
-import { sign } from '../parts';
+import { toneIcon } from '../parts';
 import { bullets, prose } from '../prose';
 import type { DecidedPage } from './model';
 import { capBadge } from './parts';
@@ -22,14 +22,14 @@ function optionCard(page: DecidedPage, compared: ComparedOption): TemplateResult
       <h2>${prose(name)}${!page.decision.nothingFits && option === page.recommended.option ? html` <span class="badge good">★ Recommended</span>` : nothing}</h2>
       ${capBadge(compared.guarantee)}
       <p class="fit">
-        ${ruledOut ? html`${sign('bad')} <strong>Ruled out</strong>` : html`<span class="bar" .style=${`--score: ${score}`}></span><span class="score"><strong>${score}</strong>/10</span>`}
+        ${ruledOut ? html`${toneIcon('bad')} <strong>Ruled out</strong>` : html`<span class="bar" .style=${`--score: ${score}`}></span><span class="score"><strong>${score}</strong>/10</span>`}
       </p>
       ${pickButton(page, option)}
     </div>
     <p>${prose(why)}</p>
     <div class="cards">
-      <div><h3>${sign('good')} Pros</h3>${bullets(pros)}</div>
-      <div><h3>${sign('bad')} Cons</h3>${bullets(cons)}</div>
+      <div><h3>${toneIcon('good')} Pros</h3>${bullets(pros)}</div>
+      <div><h3>${toneIcon('bad')} Cons</h3>${bullets(cons)}</div>
     </div>
   </section>`;
 }
@@ -42,7 +42,7 @@ export function algorithmCards(page: DecidedPage): TemplateResult {
     verdict,
     option,
   }: AlgorithmVerdict) => html`<section class="card ${option === page.selected.option ? 'current' : ''}">
-    <div class="card-head"><h2>${prose(name)}</h2><p>${sign(fits ? 'good' : 'bad')} ${fits ? 'Fits' : 'Does not fit'}</p></div>
+    <div class="card-head"><h2>${prose(name)}</h2><p>${toneIcon(fits ? 'good' : 'bad')} ${fits ? 'Fits' : 'Does not fit'}</p></div>
     <p class="quiet">${prose(summary)}</p>
     <p>${prose(verdict)}</p>
     ${option === undefined ? nothing : html`<p>${pickButton(page, option)}</p>`}

@@ -2,7 +2,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { kindQuestion } from '../../../design/decide/decide';
-import { generalQuestions, type KindChoice, kindChoices, offeredKinds } from '../../../design/decide/kind-search';
+import { fallbackKind, type KindChoice, kindChoices, offeredKinds } from '../../../design/decide/kind-search';
 import type { Page } from './model';
 
 export function kindField(page: Page): TemplateResult {
@@ -61,7 +61,7 @@ export function kindField(page: Page): TemplateResult {
         </li>`,
       )}
     </ul>
-    <p class="note" role="status">${found.includes(generalQuestions) ? 'No use case matches.' : nothing}</p>
+    <p class="note" role="status">${found.includes(fallbackKind) ? 'No use case matches.' : nothing}</p>
   </div>`;
 }
 

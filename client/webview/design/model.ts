@@ -1,5 +1,5 @@
 /** The state, derived data and actions that the design page passes to its views. */
-import type { Sources } from '../../../design/decide/project';
+import type { AnswerSources } from '../../../design/decide/project';
 import type { Answers } from '../../../design/decide/questions';
 import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
 import type { Report } from '../../../design/show/report';
@@ -27,7 +27,7 @@ export interface Page {
   readonly decision: Decision;
   /** The user's answers, plus assumed values for unanswered questions. */
   readonly answers: Answers;
-  readonly sources: Sources;
+  readonly sources: AnswerSources;
   readonly view: ViewState;
   /** The question that is shown with its choices. */
   readonly question: Question | undefined;

@@ -1,6 +1,6 @@
 /** The view for when no option fits: lists the requirements that could be relaxed, and why each option fails. */
 import { html, type TemplateResult } from 'lit';
-import type { Considered, Relaxation } from '../../../design/decide/types';
+import type { ConsideredOption, Relaxation } from '../../../design/decide/types';
 import { nothingFitsText, obstaclesTitle, relaxTitle } from '../../../design/show/answer';
 import { titleOf } from '../../../design/show/report';
 import { eyebrow, section, title } from '../parts';
@@ -16,7 +16,7 @@ export function nothingFitsView({ decision, recommended, relax, pick, focus }: D
     html`<button type="button" class="choice" @click=${andShow(() => relax(answers))}>
       <strong>If ${condition}</strong> <span>${prose(name)}, ${score} of 10</span> <span class="note">${prose(why)}</span>
     </button>`;
-  const obstacle = ({ option, name, why }: Considered) =>
+  const obstacle = ({ option, name, why }: ConsideredOption) =>
     html`<li><button type="button" class="link" @click=${andShow(() => pick(option))}>${prose(name)}</button>: ${prose(why)}</li>`;
   return html`<header>
       <div class="verdict" aria-live="polite">

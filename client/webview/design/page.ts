@@ -1,12 +1,12 @@
 /** The CAP Design Wizard: holds the answers, and renders the questions and the decision again after every change. */
 import { html, render, type TemplateResult } from 'lit';
 import { readAnswers } from '../../../design/decide/answers';
-import { askedNext, decide, isUndecided, useOf } from '../../../design/decide/decide';
+import { decide, isUndecided, nextQuestionToAsk, useCaseOf } from '../../../design/decide/decide';
 import { situationOf, sourcesOf } from '../../../design/decide/project';
 import { readSituation } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
 import { reportOf, titleOf } from '../../../design/show/report';
-import { openLine } from '../host';
+import { connectToExtension } from '../host';
 import { isRecord, type ProjectView } from '../messages';
 import { answerView } from './answer';
 import type { Page, ViewState } from './model';
@@ -15,7 +15,7 @@ import { questionsView } from './questions';
 import { startView } from './start';
 
 export function runDesign(root: HTMLElement): void {
-  const line = openLine((message) => {
+  const line = connectToExtension((message) => {
     if (message.type === 'project') {
       project = message.project;
       fromProject = situationOf(project);
@@ -27,7 +27,7 @@ export function runDesign(root: HTMLElement): void {
       update(readSituation(message.answers).situation, { notice: message.notice, saved: message.saved });
     }
   });
-  const state = line.kept();
+  const state = line.loadState();
   const kept = isRecord(state) ? state : {};
   // A new page gets its answers once the extension has read the project.
   let isLoading = state === undefined;
@@ -52,7 +52,7 @@ export function runDesign(root: HTMLElement): void {
   function update(next: Situation, change: ViewState): void {
     view = { ...view, ...(next !== situation && { notice: undefined, saved: undefined }), ...change };
     situation = next;
-    line.keep({
+    line.saveState({
       answers: situation,
       fromProject,
       root: projectRoot,
@@ -78,10 +78,10 @@ export function runDesign(root: HTMLElement): void {
     const { name: _name, ...unnamed } = situation;
     const page: Page = {
       decision,
-      answers: useOf(decision.situation)?.answers ?? {},
+      answers: useCaseOf(decision.situation)?.answers ?? {},
       sources: sourcesOf(decision.situation, project),
       view,
-      question: view.opened ?? askedNext(decision, situation),
+      question: view.opened ?? nextQuestionToAsk(decision, situation),
       setView: (change) => update(situation, change),
       answer(asked, value, stay = false) {
         const isOtherKind = asked.id === 'kind' && value !== situation.kind;

@@ -1,13 +1,13 @@
 /** Lays out the partition diagram for the selected design: how many nodes are on each side, and what each side can do. */
 import { amountOf } from '../../../design/decide/questions';
-import type { Access, Guarantee } from '../../../design/decide/types';
+import type { Guarantee, PartitionAccess } from '../../../design/decide/types';
 import { sideNames } from '../../../design/evaluate/guarantee';
 
 export interface Side {
   readonly name: string;
   /** 0 if the side contains only the external service, such as a database. */
   readonly nodes: number;
-  readonly access: Access | undefined;
+  readonly access: PartitionAccess | undefined;
 }
 
 export interface Cut {

@@ -1,9 +1,9 @@
 /** Draws the selected design under a partition, with whether each side can read and write. */
 import { html, nothing, svg, type TemplateResult } from 'lit';
 import type { Tone } from '../../../core/picture/look';
-import type { Access } from '../../../design/decide/types';
+import type { PartitionAccess } from '../../../design/decide/types';
 import { accessText } from '../../../design/evaluate/guarantee';
-import { sign } from '../parts';
+import { toneIcon } from '../parts';
 import type { DecidedPage } from './model';
 import { cutOf, type Side } from './partition-layout';
 
@@ -16,12 +16,12 @@ const width = 280;
 const height = 104;
 const middle = { x: width / 2, y: height / 2 };
 /** A side with more nodes is drawn as a ring of this many, with the real count in the centre. */
-const mostDrawn = 7;
-const usualNodes = 3;
+const maxDrawnNodes = 7;
+const defaultNodeCount = 3;
 
 export function partitionFigure({ selected, answers, evaluation }: DecidedPage): TemplateResult {
   const { guarantee } = selected;
-  const { caption: cut, sides } = cutOf(guarantee, answers.nodes ?? usualNodes, evaluation.quorum.voters);
+  const { caption: cut, sides } = cutOf(guarantee, answers.nodes ?? defaultNodeCount, evaluation.quorum.voters);
   const caption = answers.nodes === undefined ? `e.g. ${cut}` : cut;
   const { service } = guarantee;
   const described = sides.flatMap(({ name, access }) => (access ? [`${name}: ${Object.values(accessText(access)).join('. ')}.`] : []));
@@ -40,13 +40,13 @@ function drawing(sides: readonly Side[], service: string | undefined, connected:
   const centres = sides.length === 1 ? [middle.x] : [store ? 96 : width / 4, (3 * width) / 4];
   const groups = sides.map((side, index) => {
     const centre = { x: centres[index] ?? middle.x, y: middle.y };
-    return { ...side, centre, points: ring(Math.min(side.nodes, mostDrawn), centre, store && index === 0 ? 26 : 36) };
+    return { ...side, centre, points: ring(Math.min(side.nodes, maxDrawnNodes), centre, store && index === 0 ? 26 : 36) };
   });
   const [left = [], right = []] = groups.map(({ points }) => points);
   const pairs = (from: readonly Point[], to: readonly Point[]) => from.flatMap((one) => to.map((other) => [one, other] as const));
   // Link only neighbours on a side too large to draw in full: its nodes need not form a full mesh.
   const links = groups.flatMap(({ points, nodes }) =>
-    points.flatMap((one, index) => pairs([one], nodes > mostDrawn ? [points.at(index - 1) ?? one] : points.slice(index + 1))),
+    points.flatMap((one, index) => pairs([one], nodes > maxDrawnNodes ? [points.at(index - 1) ?? one] : points.slice(index + 1))),
   );
   const nearest = (points: readonly Point[]) => [...points].sort((a, b) => Math.abs(a.x - middle.x) - Math.abs(b.x - middle.x)).slice(0, 2);
   const working = store ? pairs([store], left) : connected ? links : [];
@@ -60,7 +60,7 @@ function drawing(sides: readonly Side[], service: string | undefined, connected:
     ${groups.map(
       ({ points, access, nodes, centre }) => svg`
         ${points.map(({ x, y }) => svg`<circle class="node ${access?.writes ?? ''}" cx=${x} cy=${y} r=${points.length > 4 ? 7 : 10} />`)}
-        ${nodes > mostDrawn ? svg`<text class="total" x=${centre.x} y=${centre.y + 4}>${nodes.toLocaleString('en')}</text>` : nothing}`,
+        ${nodes > maxDrawnNodes ? svg`<text class="total" x=${centre.x} y=${centre.y + 4}>${nodes.toLocaleString('en')}</text>` : nothing}`,
     )}
   `;
 }
@@ -77,7 +77,7 @@ function ring(count: number, centre: Point, halfWidth: number): readonly Point[]
   });
 }
 
-const signs: Readonly<Record<Access['reads'] | Access['writes'], Tone>> = {
+const toneByAccess: Readonly<Record<PartitionAccess['reads'] | PartitionAccess['writes'], Tone>> = {
   current: 'good',
   accepted: 'good',
   stale: 'caution',
@@ -88,6 +88,6 @@ const signs: Readonly<Record<Access['reads'] | Access['writes'], Tone>> = {
 function sideView({ name, access }: Side): TemplateResult {
   return html`<div class="side">
     <strong>${name}</strong>
-    ${access ? (['reads', 'writes'] as const).map((what) => html`<span>${sign(signs[access[what]])} ${accessText(access)[what]}</span>`) : nothing}
+    ${access ? (['reads', 'writes'] as const).map((what) => html`<span>${toneIcon(toneByAccess[access[what]])} ${accessText(access)[what]}</span>`) : nothing}
   </div>`;
 }

@@ -2,10 +2,10 @@
 import { html, type TemplateResult } from 'lit';
 import type { Guarantee } from '../../../design/decide/types';
 import { capLabel } from '../../../design/evaluate/guarantee';
-import type { Labelled } from '../../../design/shared/labelled';
+import type { LabelledText } from '../../../design/shared/labelled';
 import { prose } from '../prose';
 
-export function definitions(items: readonly Labelled[]): TemplateResult {
+export function definitions(items: readonly LabelledText[]): TemplateResult {
   return html`<dl class="definitions">${items.map(({ label, text }) => html`<dt>${prose(label)}</dt><dd>${prose(text)}</dd>`)}</dl>`;
 }
 

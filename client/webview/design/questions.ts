@@ -2,7 +2,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import type { QuestionId } from '../../../design/decide/questions';
-import { allQuestions, answerText, answerTo, unknown } from '../../../design/decide/situation';
+import { allQuestions, answerText, parseAnswer, unknown } from '../../../design/decide/situation';
 import type { AnswerValue, Question } from '../../../design/decide/types';
 import { textField } from '../fields';
 import { prose } from '../prose';
@@ -60,12 +60,12 @@ function questionView(page: Page, question: Question): TemplateResult {
     <legend tabindex="-1">${question.text}</legend>
     <p class="note">${question.help}</p>
     ${assumption ? html`<p class="note">Assumed until you answer: ${assumption}</p>` : nothing}
-    ${controls(page, question, value)}
+    ${answerControls(page, question, value)}
     <button type="button" class="link" @click=${() => page.answer(question, unknown)}>I do not know</button>
   </fieldset>`;
 }
 
-function controls(page: Page, question: Question, value: AnswerValue | undefined): TemplateResult {
+function answerControls(page: Page, question: Question, value: AnswerValue | undefined): TemplateResult {
   const choice = (answer: AnswerValue, text: string, detail = '') => html`<button
     type="button"
     class="choice"
@@ -108,7 +108,7 @@ function controls(page: Page, question: Question, value: AnswerValue | undefined
 
 function numberField(page: Page, question: Question, value: AnswerValue | undefined): TemplateResult {
   const text = page.view.draft ?? (typeof value === 'number' ? String(value) : '');
-  const read = answerTo(question, text);
+  const read = parseAnswer(question, text);
   const error = 'expected' in read && text !== '' ? `Expected ${read.expected}` : undefined;
   const accept = (event: Event) => {
     event.preventDefault();

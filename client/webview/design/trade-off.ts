@@ -5,7 +5,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { repeat } from 'lit/directives/repeat.js';
 import { shortlist } from '../../../design/decide/shortlist';
-import type { Considered } from '../../../design/decide/types';
+import type { ConsideredOption } from '../../../design/decide/types';
 import { capLabel, tradeOffPosition } from '../../../design/evaluate/guarantee';
 import { prose } from '../prose';
 import type { DecidedPage } from './model';
@@ -14,11 +14,11 @@ export function tradeOffFigure(page: DecidedPage): TemplateResult {
   const all = shortlist(page.decision);
   const onAxis = all.filter((one) => tradeOffPosition(one.guarantee) !== undefined);
   const offAxis = all.filter((one) => !onAxis.includes(one));
-  const rows = (options: readonly Considered[]) =>
+  const rows = (options: readonly ConsideredOption[]) =>
     repeat(
       options,
       ({ option }) => option,
-      (one) => candidate(page, one),
+      (one) => optionRow(page, one),
     );
   return html`<div class="trade-off" role="radiogroup" aria-labelledby="trade-off-title">
     <h2 id="trade-off-title">Shortlist <span class="quiet">by fit score; pick one to see it</span></h2>
@@ -33,7 +33,7 @@ export function tradeOffFigure(page: DecidedPage): TemplateResult {
   </div>`;
 }
 
-function candidate({ decision, selected, recommended, pick }: DecidedPage, considered: Considered): TemplateResult {
+function optionRow({ decision, selected, recommended, pick }: DecidedPage, considered: ConsideredOption): TemplateResult {
   const { option, name, score, why, ruledOut, guarantee } = considered;
   const position = tradeOffPosition(guarantee);
   const isRecommended = !decision.nothingFits && option === recommended.option;

@@ -10,9 +10,9 @@ import { commandView, type Page, placeLink, proseWithPlaceholders } from './part
  * How many observations to show from the input, and how many from the project. The rest is collapsed, so that the confirming command stays
  * in view.
  */
-const mostEvidence = 2;
+const maxVisibleEvidence = 2;
 
-const tones: Readonly<Record<Likelihood, string>> = { certain: 'bad', likely: 'caution', possible: 'neutral' };
+const toneByLikelihood: Readonly<Record<Likelihood, string>> = { certain: 'bad', likely: 'caution', possible: 'neutral' };
 
 export function causesView(page: Page): TemplateResult {
   const { causes, source } = page.investigation.diagnosis;
@@ -29,7 +29,7 @@ function causeView(page: Page, cause: Cause, rank: number): TemplateResult {
   return html`<details class="fold cause" ?open=${rank === 1}>
     <summary>
       <h3>${rank}. ${prose(title)} <span class="quiet count">${evidenceCount(evidence)}</span></h3>
-      ${likelihood ? html`<span class="badge ${tones[likelihood]}">${likelihood}</span>` : nothing}
+      ${likelihood ? html`<span class="badge ${toneByLikelihood[likelihood]}">${likelihood}</span>` : nothing}
     </summary>
     <div class="fold-body cause-body">
       <h4>Fix</h4>
@@ -59,7 +59,7 @@ function evidenceCount(evidence: readonly Observation[]): string {
 function evidenceView(page: Page, evidence: readonly Observation[]): TemplateResult {
   const list = (some: readonly Observation[]) => html`<ul class="plain evidence">${some.map((one) => observationView(page, one))}</ul>`;
   const first = [evidence.filter(({ place }) => !place), evidence.filter(({ place }) => place)].flatMap((some) =>
-    some.slice(0, mostEvidence),
+    some.slice(0, maxVisibleEvidence),
   );
   const rest = evidence.filter((one) => !first.includes(one));
   if (rest.length <= 1) return list(evidence);

@@ -4,13 +4,13 @@
 import { html, nothing, svg, type TemplateResult } from 'lit';
 import { type Connections, connectionsOf, describeView, type Link, type LinkState, type NodeGroup } from '../../../doctor/connections';
 import type { NodeView } from '../../../doctor/diagnosis';
-import { nodeRadius, type Point, ringOf, shortNames, towards } from './layout';
+import { nodeRadius, type Point, pointTowards, ringOf, shortNames } from './layout';
 
-const mostInRing = 6;
+const maxRingGroups = 6;
 /** A matrix with more rows is labelled with numbers only. */
-const mostNamedRows = 12;
+const maxNamedRows = 12;
 /** A longer node list starts collapsed. */
-const mostListed = 9;
+const maxExpandedGroups = 9;
 
 const legends: Readonly<Record<LinkState, string>> = {
   connected: 'connected',
@@ -26,8 +26,8 @@ export function connectionsView(nodes: readonly NodeView[]): TemplateResult {
   return html`<section class="card connections">
     <h2>Who sees whom</h2>
     <p>${summary}</p>
-    ${groups.length <= mostInRing ? ringView(connections) : matrixView(connections)}
-    ${groups.length <= mostListed ? list : html`<details class="fold"><summary><h3>The view of each node</h3></summary>${list}</details>`}
+    ${groups.length <= maxRingGroups ? ringView(connections) : matrixView(connections)}
+    ${groups.length <= maxExpandedGroups ? list : html`<details class="fold"><summary><h3>The view of each node</h3></summary>${list}</details>`}
   </section>`;
 }
 
@@ -60,7 +60,7 @@ function ringView(connections: Connections): TemplateResult {
   return html`<svg class="ring" viewBox="0 0 ${width} ${height}" role="img" aria-label=${labelOf(connections)}>
       ${links.map(({ from, to, state }) => {
         const [start, end] = [placeOf(from), placeOf(to)];
-        return linkShape(towards(start, end, nodeRadius + 5), towards(end, start, nodeRadius + 5), state);
+        return linkShape(pointTowards(start, end, nodeRadius + 5), pointTowards(end, start, nodeRadius + 5), state);
       })}
       ${groups.map(nodeShape)}
     </svg>
@@ -83,7 +83,7 @@ function linkShape(start: Point, end: Point, state: Link['state']): TemplateResu
 function matrixView(connections: Connections): TemplateResult {
   const { groups, sees } = connections;
   const margin = 22;
-  const labels = groups.length <= mostNamedRows ? groupLabels(groups) : [];
+  const labels = groups.length <= maxNamedRows ? groupLabels(groups) : [];
   const side = labels.length > 0 ? 226 : 336;
   const cell = (side - margin) / groups.length;
   const step = cell >= 17 ? 1 : 5 * Math.ceil(4 / cell);

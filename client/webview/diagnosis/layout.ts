@@ -37,16 +37,16 @@ export function ringOf(count: number): Ring {
 }
 
 /** The point at a distance from `from`, on the way to `to`. */
-export function towards(from: Point, to: Point, distance: number): Point {
+export function pointTowards(from: Point, to: Point, distance: number): Point {
   const share = distance / Math.hypot(to.x - from.x, to.y - from.y);
   return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
 }
 
-const longestLabel = 15;
+const maxLabelLength = 15;
 
 /** Node names without what all of them share: `shop@shop-0.shop.svc` and `shop@shop-1.shop.svc` become `shop-0` and `shop-1`. */
 export function shortNames(names: readonly string[]): readonly string[] {
-  if (names.every(({ length }) => length <= longestLabel)) return names;
+  if (names.every(({ length }) => length <= maxLabelLength)) return names;
   const split = names.map((name) => ({ base: name.slice(0, Math.max(0, name.indexOf('@'))), host: name.slice(name.indexOf('@') + 1) }));
   const candidates = [
     split.map(({ host }) => (/^[\d.]+$/.test(host) ? host : (host.split('.')[0] ?? host))),
@@ -54,5 +54,5 @@ export function shortNames(names: readonly string[]): readonly string[] {
     split.map(({ host }) => host),
   ];
   const labels = candidates.find((some) => new Set(some).size === names.length && !some.includes('')) ?? names;
-  return labels.map((label) => (label.length <= longestLabel ? label : `…${label.slice(1 - longestLabel)}`));
+  return labels.map((label) => (label.length <= maxLabelLength ? label : `…${label.slice(1 - maxLabelLength)}`));
 }

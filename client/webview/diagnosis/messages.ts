@@ -4,7 +4,7 @@ import { isLine, isOpenPlace, type OpenPlace } from '../messages';
 
 /** The diagnosis page's data: an investigation and its link targets. Persisted across window reloads. */
 export interface ShownInvestigation {
-  readonly format: typeof shownFormat;
+  readonly format: typeof pageStateVersion;
   readonly investigation: Investigation;
   /** The URI of the folder that the investigation's paths are relative to. */
   readonly root?: string;
@@ -15,7 +15,7 @@ export interface ShownInvestigation {
 }
 
 /** Increment when `ShownInvestigation` changes. A page persisted in another format is closed instead of restored. */
-export const shownFormat = 1;
+export const pageStateVersion = 1;
 
 export type DiagnosisRequest =
   | OpenPlace
@@ -36,5 +36,5 @@ export function isDiagnosisRequest(value: unknown): value is DiagnosisRequest {
 
 export function isShownInvestigation(value: unknown): value is ShownInvestigation {
   const { format, investigation } = Object(value) as Partial<ShownInvestigation>;
-  return format === shownFormat && Array.isArray(investigation?.diagnosis?.causes);
+  return format === pageStateVersion && Array.isArray(investigation?.diagnosis?.causes);
 }

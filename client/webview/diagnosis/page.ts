@@ -13,7 +13,7 @@ import { isShownInvestigation } from './messages';
 import type { Page } from './parts';
 
 /** Hedges the headline according to the likelihood of the top cause. */
-const leads: Readonly<Record<Likelihood, string>> = { certain: '', likely: 'Most likely: ', possible: 'Possibly: ' };
+const headlinePrefixes: Readonly<Record<Likelihood, string>> = { certain: '', likely: 'Most likely: ', possible: 'Possibly: ' };
 
 export function runDiagnosis(root: HTMLElement): void {
   runResultPage(root, {
@@ -31,7 +31,7 @@ function pageView(page: Page): TemplateResult {
   const { causes, nodes = [], source } = diagnosis;
   const isSymptom = source === 'symptom';
   const undecided = undecidedText(diagnosis);
-  const lead = isSymptom || !causes[0] ? '' : leads[undecided ? 'possible' : (causes[0].likelihood ?? 'likely')];
+  const lead = isSymptom || !causes[0] ? '' : headlinePrefixes[undecided ? 'possible' : (causes[0].likelihood ?? 'likely')];
   return html`<main class="page diagnosis">
     <header>
       ${eyebrow('Find', eyebrowOf(investigation))}

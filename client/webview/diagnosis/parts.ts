@@ -3,7 +3,7 @@ import { html, type TemplateResult } from 'lit';
 import { splitAtPlaceholders } from '../../../doctor/placeholders';
 import type { ToExtension } from '../messages';
 import { linkButton } from '../parts';
-import { inEditor } from '../wording';
+import { rewordForEditor } from '../wording';
 import type { DiagnosisRequest, ShownInvestigation } from './messages';
 
 export interface Page extends ShownInvestigation {
@@ -19,12 +19,12 @@ export function placeLink(page: Page, { path, line }: { readonly path: string; r
 
 /** Like `prose`, but also wraps the placeholders inside code spans in `<var>`. */
 export function proseWithPlaceholders(text: string): readonly unknown[] {
-  return inEditor(text)
+  return rewordForEditor(text)
     .split('`')
-    .map((part, index) => (index % 2 === 1 ? html`<code>${marked(part)}</code>` : part));
+    .map((part, index) => (index % 2 === 1 ? html`<code>${markPlaceholders(part)}</code>` : part));
 }
 
-function marked(code: string): readonly unknown[] {
+function markPlaceholders(code: string): readonly unknown[] {
   return splitAtPlaceholders(code).map((part, index) => (index % 2 === 1 ? html`<var>${part}</var>` : part));
 }
 
@@ -37,7 +37,7 @@ export function commandView(
 ): TemplateResult {
   const placeholders = [...new Set(splitAtPlaceholders(command).filter((_, index) => index % 2 === 1))];
   return html`<div class="listing command">
-      <pre><code>${marked(command)}</code></pre>
+      <pre><code>${markPlaceholders(command)}</code></pre>
       <button type="button" class="small" aria-label="Copy the command ${purpose}" @click=${() => ask(request)}>Copy</button>
     </div>
     ${placeholders.length > 0 ? html`<p class="note">Replace ${placeholders.map((name, index) => html`${index > 0 ? ', ' : ''}<var>${name}</var>`)} first.</p>` : ''}`;

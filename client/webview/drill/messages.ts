@@ -6,7 +6,7 @@ export type { Picture };
 
 /** The drill page's data. Persisted across window reloads. */
 export interface ShownDrill {
-  readonly format: typeof shownFormat;
+  readonly format: typeof pageStateVersion;
   /** URI of the project's folder. */
   readonly root: string;
   /** The id of the drill's item in the Testing view. Empty for a saved history without a drill file. */
@@ -17,7 +17,7 @@ export interface ShownDrill {
 }
 
 /** Increment when `ShownDrill` changes. A page persisted in another format is closed instead of restored. */
-export const shownFormat = 2;
+export const pageStateVersion = 2;
 
 export type DrillRequest =
   | OpenPlace
@@ -39,5 +39,5 @@ export function isDrillRequest(value: unknown): value is DrillRequest {
 
 export function isShownDrill(value: unknown): value is ShownDrill {
   const { format, picture } = Object(value) as Partial<ShownDrill>;
-  return format === shownFormat && Array.isArray(picture?.scenes);
+  return format === pageStateVersion && Array.isArray(picture?.scenes);
 }

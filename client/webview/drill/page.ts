@@ -1,27 +1,27 @@
 /** The page of a drill: its picture, with links to the code and buttons to run it again and to explore. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
-import { bodyOf, errorsFirst, type Host, headerOf } from '../../../core/picture/page';
+import { bodyOf, errorsFirst, headerOf, type PageHost } from '../../../core/picture/page';
 import type { PossibleCause } from '../../../core/picture/types';
-import { escaped } from '../../../core/text/svg';
+import { escapeXml } from '../../../core/text/svg';
 import { outdatedNotice, verifyButton } from '../parts';
 import { runResultPage } from '../result-page';
 import { type DrillRequest, isDrillRequest, isShownDrill, type ShownDrill } from './messages';
 
-const host: Host = {
+const linkRenderers: PageHost = {
   place: ({ path, line }) => linkButton(`${path}:${line}`, { type: 'open-place', path, line }),
   rule: (rule) => linkButton(`Explain ${rule}`, { type: 'explain-drill', rule }),
 };
 
-const asking = (request: DrillRequest): string => `data-request="${escaped(JSON.stringify(request))}"`;
+const requestAttribute = (request: DrillRequest): string => `data-request="${escapeXml(JSON.stringify(request))}"`;
 
-const fixing = ({ rule, place }: PossibleCause): DrillRequest => ({ type: 'fix-cause', rule, ...place });
+const fixRequest = ({ rule, place }: PossibleCause): DrillRequest => ({ type: 'fix-cause', rule, ...place });
 
 const fixButton = (cause: PossibleCause): string =>
-  `<div class="actions"><vscode-button secondary ${asking(fixing(cause))}>Apply this fix…</vscode-button></div>`;
+  `<div class="actions"><vscode-button secondary ${requestAttribute(fixRequest(cause))}>Apply this fix…</vscode-button></div>`;
 
 function linkButton(text: string, request: DrillRequest): string {
-  return `<button type="button" class="link" ${asking(request)}>${escaped(text)}</button>`;
+  return `<button type="button" class="link" ${requestAttribute(request)}>${escapeXml(text)}</button>`;
 }
 
 export function runDrill(root: HTMLElement): void {
@@ -47,9 +47,9 @@ function pageView(
   const canExplore = picture.status === 'survived' && !picture.isExplored;
   const fixable = errorsFirst(picture).flatMap(({ possibleCauses = [] }) => possibleCauses.filter(({ hasEdit }) => hasEdit));
   const [cause] = fixable;
-  const hasChoice = new Set(fixable.map((each) => asking(fixing(each)))).size > 1;
+  const hasChoice = new Set(fixable.map((each) => requestAttribute(fixRequest(each)))).size > 1;
   const buttons = [
-    ...(cause ? [html`<vscode-button @click=${() => ask(fixing(cause))}>Apply the fix…</vscode-button>`] : []),
+    ...(cause ? [html`<vscode-button @click=${() => ask(fixRequest(cause))}>Apply the fix…</vscode-button>`] : []),
     ...(picture.status === 'failed' && item !== '' ? [verifyButton(ask, isRunning)] : []),
     ...(picture.failures.length > 0 && assistantButton ? [assistantButton] : []),
     ...(canExplore ? [html`<vscode-button @click=${() => ask({ type: 'explore' })}>Explore the application</vscode-button>`] : []),
@@ -61,10 +61,10 @@ function pageView(
   ];
   return html`<main class="page drill" @click=${follow}>
     <header>
-      ${unsafeHTML(headerOf(picture, host))}
+      ${unsafeHTML(headerOf(picture, linkRenderers))}
       ${buttons.length > 0 ? html`<div class="actions">${buttons}</div>` : nothing}
       ${outdatedNotice(isRunning ? undefined : outdated)}
     </header>
-    ${unsafeHTML(bodyOf(picture, hasChoice ? { ...host, fix: fixButton } : host))}
+    ${unsafeHTML(bodyOf(picture, hasChoice ? { ...linkRenderers, fix: fixButton } : linkRenderers))}
   </main>`;
 }

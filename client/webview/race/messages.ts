@@ -82,7 +82,7 @@ export interface Outcome {
 
 /** The race page's data. Persisted across window reloads. */
 export interface ShownRace {
-  readonly format: typeof shownFormat;
+  readonly format: typeof pageStateVersion;
   /** URI of the project's folder. */
   readonly root: string;
   /** The id of the scenario's item in the Testing view. */
@@ -101,18 +101,18 @@ export interface ShownRace {
 }
 
 /** Increment when `ShownRace` changes. A page persisted in another format is closed instead of restored. */
-export const shownFormat = 2;
+export const pageStateVersion = 2;
 
-const buttons = ['save-race', 'run-race', 'explain-race', 'find-fix', 'preview-fix', 'design-store', 'verify-fix'] as const;
+const buttonRequestTypes = ['save-race', 'run-race', 'explain-race', 'find-fix', 'preview-fix', 'design-store', 'verify-fix'] as const;
 
-export type RaceRequest = OpenPlace | { readonly type: (typeof buttons)[number] };
+export type RaceRequest = OpenPlace | { readonly type: (typeof buttonRequestTypes)[number] };
 
 export function isRaceRequest(value: unknown): value is RaceRequest {
   const { type } = Object(value) as Readonly<Record<string, unknown>>;
-  return isOpenPlace(value) || buttons.some((button) => button === type);
+  return isOpenPlace(value) || buttonRequestTypes.some((button) => button === type);
 }
 
 export function isShownRace(value: unknown): value is ShownRace {
   const { format, failure, outcome } = Object(value) as Partial<ShownRace>;
-  return format === shownFormat && Array.isArray(failure?.steps ?? outcome?.tried);
+  return format === pageStateVersion && Array.isArray(failure?.steps ?? outcome?.tried);
 }

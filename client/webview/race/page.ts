@@ -4,9 +4,9 @@
  */
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Place } from '../../../core/picture/types';
-import { callName, idleRetry } from '../../../core/text/race-calls';
-import { capital } from '../../../core/text/words';
-import { eyebrow, linkButton, listing, listSection, outdatedNotice, section, sign, title, verifyButton } from '../parts';
+import { callName, idleRetryLabel } from '../../../core/text/race-calls';
+import { capitalize } from '../../../core/text/words';
+import { eyebrow, linkButton, listing, listSection, outdatedNotice, section, title, toneIcon, verifyButton } from '../parts';
 import { bullets, prose } from '../prose';
 import { runResultPage } from '../result-page';
 import { type Failure, isShownRace, type Outcome, type RaceRequest, type ShownRace, type Step } from './messages';
@@ -45,9 +45,9 @@ function outcomeView(page: Page, { status, verdict = verdicts[status], reason, t
   const [cause = '', ...output] = reason?.split('\n') ?? [];
   return html`<main class="page race">
     <header>
-      ${eyebrow('Prove', html`${page.isTwoNodes ? 'Drill' : 'Race'}${whereOf(page)}`)}
+      ${eyebrow('Prove', html`${page.isTwoNodes ? 'Drill' : 'Race'}${scenarioLocationLink(page)}`)}
       ${title(scenario.name, tone)}
-      <div class="callout ${tone}" role="status"><p><strong>${verdict}</strong></p>${[capital(cause), ...tried].map((line) => (line ? html`<p>${prose(line)}</p>` : nothing))}</div>
+      <div class="callout ${tone}" role="status"><p><strong>${verdict}</strong></p>${[capitalize(cause), ...tried].map((line) => (line ? html`<p>${prose(line)}</p>` : nothing))}</div>
       ${output.length > 0 ? listing('the output', output.join('\n').replace(/^\n+/, '')) : nothing}
       <div class="actions"><vscode-button @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button></div>
       ${outdatedNotice(outdated)}
@@ -61,7 +61,7 @@ function outcomeView(page: Page, { status, verdict = verdicts[status], reason, t
   </main>`;
 }
 
-function whereOf(page: Page): TemplateResult | typeof nothing {
+function scenarioLocationLink(page: Page): TemplateResult | typeof nothing {
   return page.scenario.path === undefined ? nothing : html` · ${placeLink(page, page.scenario)}`;
 }
 
@@ -75,7 +75,7 @@ function failureView(page: Page, failure: Failure): TemplateResult {
   const canVerify = !isInformation && !page.isTwoNodes && (hasFile || canSave);
   return html`<main class="page race">
     <header>
-      ${eyebrow('Prove', html`${store ? 'Test' : failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
+      ${eyebrow('Prove', html`${store ? 'Test' : failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${scenarioLocationLink(page)}`)}
       ${title(prose(failure.message), isInformation ? 'neutral' : 'bad')}
       <p>${isInformation ? 'Information, not a failure · ' : ''}${placeLink(page, failure)}${failure.write ? html`, ${failure.isRetry ? 'through' : 'then'} the write at ${placeLink(page, failure.write)}` : nothing} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
       ${store?.declared ? html`<p>The store is ${store.name}, declared at ${placeLink(page, store.declared)}</p>` : nothing}
@@ -123,7 +123,7 @@ function fixView(page: Page, failure: Failure): TemplateResult | typeof nothing 
   return html`${section(
     applied ? 'Applied fix' : 'Proven fix',
     html`<div class="race-fix"><div class="callout good" role="status"><p><strong>${prose(name)}</strong></p><p>${prose(proof)}</p></div>
-      ${caveats.map((caveat) => html`<p class="callout caution">${sign('caution')} ${prose(caveat)}</p>`)}
+      ${caveats.map((caveat) => html`<p class="callout caution">${toneIcon('caution')} ${prose(caveat)}</p>`)}
       <ul>${files.map(({ path, before }) => html`<li><samp>${path}</samp>${before === null ? ' (new)' : ''}</li>`)}</ul>
       ${applied ? nothing : html`<div class="actions"><vscode-button @click=${() => ask({ type: 'preview-fix' })}>Preview the edit</vscode-button></div>`}</div>`,
   )}${rejected}`;
@@ -135,7 +135,7 @@ function withheldView(page: Page): TemplateResult | typeof nothing {
   return section(
     edit.verdict,
     html`<div class="race-fix"><div class="callout caution"><p><strong>${prose(edit.title)}</strong></p><p>${prose(`This edit ends the race, but ${edit.reason}`)}</p><p>${placeLink(page, edit)}</p></div>
-      ${edit.caveats.map((caveat) => html`<p class="callout caution">${sign('caution')} ${prose(caveat)}</p>`)}
+      ${edit.caveats.map((caveat) => html`<p class="callout caution">${toneIcon('caution')} ${prose(caveat)}</p>`)}
       ${listing('the edit', edit.hunks)}</div>`,
   );
 }
@@ -143,9 +143,11 @@ function withheldView(page: Page): TemplateResult | typeof nothing {
 function stepsView(page: Page, failure: Failure): TemplateResult {
   const { steps, calls, nodes, isRetry, store } = failure;
   const sides = ['a', 'b'] as const;
-  const marks = marksOf(failure);
+  const marks = stepLabelsOf(failure);
   const headOf = (side: Step['side']) =>
-    store ? `Node ${side}` : html`${capital(callName(side, isRetry))}${nodes === 2 ? ` on node ${side}` : ''}<samp>${calls[side]}</samp>`;
+    store
+      ? `Node ${side}`
+      : html`${capitalize(callName(side, isRetry))}${nodes === 2 ? ` on node ${side}` : ''}<samp>${calls[side]}</samp>`;
   return html`<table class="race-steps">
     <caption class="quiet-caption">The steps of ${store ? 'the test' : isRetry ? 'the call and of its retry' : 'both calls'}, in the order in which they ran</caption>
     <thead><tr>
@@ -155,14 +157,14 @@ function stepsView(page: Page, failure: Failure): TemplateResult {
     <tbody>${steps.map(
       (step, index) => html`<tr>
         <th scope="row">${index + 1}</th>
-        ${step.isRestart ? html`<td colspan="2" class="step callout dies"><strong>${capital(step.label)}</strong></td>` : sides.map((side) => (side === step.side ? stepView(page, step, marks.get(index)) : html`<td></td>`))}
+        ${step.isRestart ? html`<td colspan="2" class="step callout dies"><strong>${capitalize(step.label)}</strong></td>` : sides.map((side) => (side === step.side ? stepView(page, step, marks.get(index)) : html`<td></td>`))}
       </tr>`,
-    )}${isRetry && !steps.some(({ side }) => side === 'b') ? html`<tr><th scope="row">${steps.length + 1}</th><td></td><td class="step callout b">${capital(idleRetry)}</td></tr>` : nothing}</tbody>
+    )}${isRetry && !steps.some(({ side }) => side === 'b') ? html`<tr><th scope="row">${steps.length + 1}</th><td></td><td class="step callout b">${capitalize(idleRetryLabel)}</td></tr>` : nothing}</tbody>
   </table>`;
 }
 
 /** Returns labels such as "Goes stale" and "The write", by step index. The stale read belongs to the call that writes last. */
-function marksOf({ steps, write, isRetry, store, ...place }: Failure): ReadonlyMap<number, string> {
+function stepLabelsOf({ steps, write, isRetry, store, ...place }: Failure): ReadonlyMap<number, string> {
   if (store) return new Map(steps.flatMap(({ role }, index) => (role ? [[index, `The ${role}`]] : [])));
   const lastAt = ({ path, line }: Place, fits: (step: Step, index: number) => boolean = () => true) =>
     steps.map((step, index) => step.path === path && step.line === line && fits(step, index)).lastIndexOf(true);
@@ -179,11 +181,11 @@ function marksOf({ steps, write, isRetry, store, ...place }: Failure): ReadonlyM
 function stepView(page: Page, step: Step, mark: string | undefined): TemplateResult {
   const { side, node, label, process } = step;
   if (step.dies)
-    return html`<td class="step callout ${side} dies"><strong>${sign('bad')} ${capital(label)}</strong> ${placeLink(page, step)}</td>`;
+    return html`<td class="step callout ${side} dies"><strong>${toneIcon('bad')} ${capitalize(label)}</strong> ${placeLink(page, step)}</td>`;
   const where = [...(process ? [`in ${process}`] : []), ...(page.failure?.nodes === 2 && node !== side ? [`on node ${node}`] : [])];
   return html`<td class="step callout ${side} ${mark ? 'reported' : ''}">
     <samp>${label}</samp> ${where.length > 0 ? html`<span>${where.join(' ')}</span>` : nothing} ${placeLink(page, step)}
-    ${mark ? html`<strong>${sign('bad')} ${mark}</strong>` : nothing}
+    ${mark ? html`<strong>${toneIcon('bad')} ${mark}</strong>` : nothing}
   </td>`;
 }
 

@@ -9,10 +9,10 @@ interface Point {
 const width = 250;
 const height = 96;
 /** A group with more nodes is drawn as a ring of this many, with the real count in the centre. */
-const mostDrawn = 7;
+const maxDrawnNodes = 7;
 
 export function cutDrawing([larger, smaller]: readonly [number, number]): string {
-  const [left, right, healed] = [group(larger, 0), group(smaller, 1), group(larger + smaller, 2)];
+  const [left, right, healed] = [drawNodeGroup(larger, 0), drawNodeGroup(smaller, 1), drawNodeGroup(larger + smaller, 2)];
   const nearest = (points: readonly Point[]) => [...points].sort((a, b) => Math.abs(a.x - width) - Math.abs(b.x - width)).slice(0, 2);
   const broken = nearest(left.points).flatMap((one) => nearest(right.points).map((other) => wire(one, other, 'wire broken')));
   const crack = ['gap', 'break'].map((kind) => `<path class="${kind}" d="M${width + 3} 1 l-7 19 l8 19 l-8 19 l8 19 l-4 19"/>`);
@@ -23,8 +23,8 @@ export function cutDrawing([larger, smaller]: readonly [number, number]): string
 const wire = (from: Point, to: Point, kind = 'wire'): string =>
   `<line class="${kind}" x1="${from.x}" y1="${from.y}" x2="${to.x}" y2="${to.y}"/>`;
 
-function group(nodes: number, column: number): { readonly points: readonly Point[]; readonly svg: string } {
-  const count = Math.min(nodes, mostDrawn);
+function drawNodeGroup(nodes: number, column: number): { readonly points: readonly Point[]; readonly svg: string } {
+  const count = Math.min(nodes, maxDrawnNodes);
   // A triangle extends further above its centre than below, so shift it down.
   const [x, y] = [(column + 0.5) * width, height / 2 + (count === 3 ? 8 : 0)];
   const radius = count === 1 ? 0 : count === 2 ? 24 : 33;

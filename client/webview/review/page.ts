@@ -4,14 +4,14 @@
  */
 
 import type { Severity } from '../../../core/lint/rule';
-import { heading, lookStyle, pageDocument, prose, sign } from '../../../core/picture/look';
+import { pageDocument, pageHeading, proseToHtml, sharedPageCss, statusIcon } from '../../../core/picture/look';
 import type { Action } from '../../../core/review/actions';
+import type { FileLine } from '../../../core/review/analysed-project';
 import type { CutRow } from '../../../core/review/cut';
 import type { ReviewDocument, Section } from '../../../core/review/document';
 import type { ReviewedDeployment } from '../../../core/review/facts';
 import type { Answer, Point } from '../../../core/review/points';
-import type { Spot } from '../../../core/review/reading';
-import { escaped } from '../../../core/text/svg';
+import { escapeXml } from '../../../core/text/svg';
 import figures from '../design/figures.css';
 import { cutDrawing } from './drawing';
 import style from './review.css';
@@ -32,60 +32,61 @@ export function reviewPage(
   { title, verdict, actions, cut, answers, deployments = [], evidence }: ReviewDocument,
   { nonce, commands, uriOf }: { readonly nonce: string; readonly commands: ReviewCommands; readonly uriOf: (path: string) => string },
 ): string {
-  const place = ({ path, line }: Spot): string => link(commands.open, [uriOf(path), line], `${path}:${line}`);
+  const place = ({ path, line }: FileLine): string => link(commands.open, [uriOf(path), line], `${path}:${line}`);
   const point = ({ items, ...rest }: Point): string => {
     if (!items) return `<li>${statement(rest)}</li>`;
     // Keep source links out of the `<summary>` element.
-    const [before, label] = rest.at ? [statement(rest), 'How to check'] : ['', prose(rest.text)];
+    const [before, label] = rest.at ? [statement(rest), 'How to check'] : ['', proseToHtml(rest.text)];
     return `<li>${before}<details class="more"><summary>${label}</summary>${list(items)}</details></li>`;
   };
   const statement = ({ text, at = [], severity, rule }: Point): string =>
-    `${severity === undefined ? '' : `<strong class="badge ${tones[severity]}">${severity}</strong> `}${prose(text)}${places(at, place)}${
+    `${severity === undefined ? '' : `<strong class="badge ${toneBySeverity[severity]}">${severity}</strong> `}${proseToHtml(text)}${placeLinks(at, place)}${
       rule === undefined ? '' : ` · ${link(commands.explain, [rule], `Explain ${rule}`)}`
     }`;
   const list = (points: readonly Point[]): string => (points.length === 0 ? '' : `<ul>${points.map(point).join('')}</ul>`);
-  const shortPlace = ({ path, line }: Spot): string => link(commands.open, [uriOf(path), line], `${path.split('/').at(-1)}:${line}`, path);
+  const shortPlace = ({ path, line }: FileLine): string =>
+    link(commands.open, [uriOf(path), line], `${path.split('/').at(-1)}:${line}`, path);
   // `netsplit drill` becomes a link to the editor's command, because the extension does not install the CLI. Other commands are for a
   // production shell, and get a Copy link.
   const runnable = (command: string): string =>
     command.startsWith('netsplit drill')
       ? `<span class="run">${link(commands.drill, [], 'Drill the Application')}</span>`
-      : `<code>${escaped(command)}</code> <span class="run">${link(commands.copy, [command], 'Copy')}</span>`;
+      : `<code>${escapeXml(command)}</code> <span class="run">${link(commands.copy, [command], 'Copy')}</span>`;
   const task = ({ title: name, why, fix, command, at, rule, severity }: Action, index: number): string =>
-    `<li class="card"><h3><span class="number">${index + 1}</span><span>${prose(name)}</span></h3>${
-      why ? `<p class="quiet">${prose(why)}</p>` : ''
-    }<p>${prose(fix)}</p>${command ? `<p>${runnable(command)}</p>` : ''}<p class="source">${
-      severity ? `<strong class="badge ${tones[severity]}">${severity}</strong> ` : ''
+    `<li class="card"><h3><span class="number">${index + 1}</span><span>${proseToHtml(name)}</span></h3>${
+      why ? `<p class="quiet">${proseToHtml(why)}</p>` : ''
+    }<p>${proseToHtml(fix)}</p>${command ? `<p>${runnable(command)}</p>` : ''}<p class="source">${
+      severity ? `<strong class="badge ${toneBySeverity[severity]}">${severity}</strong> ` : ''
     }${place(at)}${rule ? ` · ${link(commands.explain, [rule], 'Explain', rule)}` : ''}</p></li>`;
   const row = ({ label, at, cells, caveats }: CutRow): readonly string[] => [
-    `${prose(label)}<div class="note">${places(at, shortPlace, 1)}${caveats.map((text) => `<p>${prose(text)}</p>`).join('')}</div>`,
-    ...cells.map(({ tone, text }) => `${sign(tone)} ${prose(text)}`),
+    `${proseToHtml(label)}<div class="note">${placeLinks(at, shortPlace, 1)}${caveats.map((text) => `<p>${proseToHtml(text)}</p>`).join('')}</div>`,
+    ...cells.map(({ tone, text }) => `${statusIcon(tone)} ${proseToHtml(text)}`),
   ];
   const answer = ({ id, title: name, brief }: Answer): string =>
     brief ? `<section class="answer" aria-labelledby="${id}"><h2 id="${id}">${name}</h2><div>${statement(brief)}</div></section>` : '';
   const section = ({ title: name, findings, blocks }: Section, index: number): string =>
-    `<details class="fold" id="evidence-${index}"><summary><h3>${prose(name)}</h3><span class="quiet">${findings}</span></summary><div class="fold-body">${blocks
-      .map((block) => (typeof block === 'string' ? `<p>${prose(block)}</p>` : list(block)))
+    `<details class="fold" id="evidence-${index}"><summary><h3>${proseToHtml(name)}</h3><span class="quiet">${findings}</span></summary><div class="fold-body">${blocks
+      .map((block) => (typeof block === 'string' ? `<p>${proseToHtml(block)}</p>` : list(block)))
       .join('')}</div></details>`;
   const deployment = ({ title: name, rows }: ReviewedDeployment, index: number): string =>
-    `<details class="fold"><summary><h3 id="deployment-${index}">How the nodes meet: ${prose(name)}</h3></summary>${table(
+    `<details class="fold"><summary><h3 id="deployment-${index}">How the nodes meet: ${proseToHtml(name)}</h3></summary>${table(
       `deployment-${index}`,
       ['Setting', 'Value', 'Source'],
       rows.map(({ label, value, kind, note, at }) => [
-        prose(label),
-        kind === 'unknown' ? `<span class="quiet">${prose(value)}</span>` : prose(value),
-        `${prose(note)}${places(at ? [at] : [], place)}`,
+        proseToHtml(label),
+        kind === 'unknown' ? `<span class="quiet">${proseToHtml(value)}</span>` : proseToHtml(value),
+        `${proseToHtml(note)}${placeLinks(at ? [at] : [], place)}`,
       ]),
     )}</details>`;
   const reasons = answers.map(({ title: name, summary, points }): Section => ({ title: name, findings: '', blocks: [summary, points] }));
-  const others = cut.others.map(({ label, at }) => `${prose(label)}${places(at.slice(0, 1), shortPlace)}`).join(' · ');
+  const others = cut.others.map(({ label, at }) => `${proseToHtml(label)}${placeLinks(at.slice(0, 1), shortPlace)}`).join(' · ');
   const also = others && `<p class="note">On each node: ${others}</p>`;
   const parts = [
-    `<header>${heading('Find', [prose(title)], prose(verdict.text), verdict.tone === 'neutral' ? '' : sign(verdict.tone))}</header>`,
+    `<header>${pageHeading('Find', [proseToHtml(title)], proseToHtml(verdict.text), verdict.tone === 'neutral' ? '' : statusIcon(verdict.tone))}</header>`,
     actions.length === 0 ? '' : `<section><h2>Do first</h2><ol class="plain tasks">${actions.map(task).join('')}</ol></section>`,
     cut.rows.length === 0
       ? also
-      : `<section><h2 id="sides">In a partition <span class="quiet">${escaped(cut.caption)}</span></h2>
+      : `<section><h2 id="sides">In a partition <span class="quiet">${escapeXml(cut.caption)}</span></h2>
 <div class="card frame split">${cutDrawing(cut.nodes)}${table('sides', cut.head, cut.rows.map(row))}</div>${also}</section>`,
     `<div>${answers.map(answer).join('\n')}<details class="fold" id="evidence"><summary><h2>Evidence</h2></summary>
 <div class="fold-body">${[...reasons, ...evidence].map(section).join('\n')}${deployments.map(deployment).join('')}</div></details></div>`,
@@ -93,32 +94,32 @@ export function reviewPage(
   return pageDocument({
     title: 'Cluster review',
     allowed: `style-src 'nonce-${nonce}'`,
-    head: `<style nonce="${nonce}">${lookStyle}${figures}${style}</style>`,
+    head: `<style nonce="${nonce}">${sharedPageCss}${figures}${style}</style>`,
     body: `<main class="page">${parts.join('\n')}</main>`,
   });
 }
 
-const tones: Readonly<Record<Severity, string>> = { error: 'bad', warning: 'caution', info: 'info', hint: 'neutral' };
+const toneBySeverity: Readonly<Record<Severity, string>> = { error: 'bad', warning: 'caution', info: 'info', hint: 'neutral' };
 
 /** Further locations are collapsed behind "N more". */
-const mostPlaces = 3;
+const maxVisiblePlaces = 3;
 
-function places(at: readonly Spot[], place: (spot: Spot) => string, most = mostPlaces): string {
+function placeLinks(at: readonly FileLine[], place: (spot: FileLine) => string, most = maxVisiblePlaces): string {
   if (at.length === 0) return '';
-  const shown = (some: readonly Spot[]): string => `<span class="places">${some.map(place).join(', ')}</span>`;
+  const shown = (some: readonly FileLine[]): string => `<span class="places">${some.map(place).join(', ')}</span>`;
   const rest = at.slice(most);
   const more = rest.length === 0 ? '' : `<details class="more"><summary>${rest.length} more</summary>${shown(rest)}</details>`;
   return ` ${shown(at.slice(0, most))}${more}`;
 }
 
 function link(command: string, args: readonly unknown[], text: string, tip?: string): string {
-  return `<a${tip ? ` title="${escaped(tip)}"` : ''} href="command:${command}?${escaped(encodeURIComponent(JSON.stringify(args)))}">${escaped(text)}</a>`;
+  return `<a${tip ? ` title="${escapeXml(tip)}"` : ''} href="command:${command}?${escapeXml(encodeURIComponent(JSON.stringify(args)))}">${escapeXml(text)}</a>`;
 }
 
 /** `rows` contains HTML. `id` is the id of the heading that labels the table. */
 function table(id: string, head: readonly string[], rows: readonly (readonly string[])[]): string {
   const cells = ([first = '', ...others]: readonly string[]): string =>
-    `<th scope="row">${first}</th>${others.map((cell, index) => `<td data-label="${escaped(head[index + 1] ?? '')}">${cell}</td>`).join('')}`;
+    `<th scope="row">${first}</th>${others.map((cell, index) => `<td data-label="${escapeXml(head[index + 1] ?? '')}">${cell}</td>`).join('')}`;
   return `<table class="stacking" aria-labelledby="${id}"><thead><tr>${head.map((cell) => `<th scope="col">${cell}</th>`).join('')}</tr></thead>
 <tbody>${rows.map((row) => `<tr>${cells(row)}</tr>`).join('\n')}</tbody></table>`;
 }

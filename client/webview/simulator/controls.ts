@@ -74,13 +74,13 @@ export function linksTable(controls: Controls): TemplateResult {
   </div></div>`;
 }
 
-const rates = [
+const clockRates = [
   ['50% slow', 0.5],
   ['normal', 1],
   ['50% fast', 1.5],
 ] as const;
 
-const jumps = [
+const clockJumps = [
   ['back 5 s', -5000],
   ['ahead 5 s', 5000],
 ] as const;
@@ -90,11 +90,11 @@ export function clocksTable({ frame, at, add }: Controls): TemplateResult {
     const offset = Math.round(clock.offset + (clock.rate - 1) * (at - frame.at));
     return html`<tr>
       <th scope="row">${node}</th>
-      <td class="row-actions">${rates.map(
+      <td class="row-actions">${clockRates.map(
         ([text, rate]) =>
           html`<button type="button" class="small" aria-label="Clock of ${node}: ${text}" aria-pressed=${clock.rate === rate} @click=${() => add({ at, do: 'drift', node, rate })}>${text}</button> `,
       )}</td>
-      <td class="row-actions">${jumps.map(
+      <td class="row-actions">${clockJumps.map(
         ([text, jump]) =>
           html`<button type="button" class="small" aria-label="Clock of ${node}: jump ${text}" @click=${() => add({ at, do: 'clock', node, jump })}>${text}</button> `,
       )}</td>

@@ -4,26 +4,26 @@ import { keyed } from 'lit/directives/keyed.js';
 import { seconds } from '../../../core/text/words';
 import { describeAnswer, describeRequest } from '../../../design/simulate/describe';
 import { clusterSvg, timelineSvg } from '../../../design/simulate/draw';
+import { faultScripts } from '../../../design/simulate/fault-scripts';
 import { toFile } from '../../../design/simulate/file/format';
 import { fileKind } from '../../../design/simulate/file/protocols';
 import { kinds, kindTitle } from '../../../design/simulate/kinds';
+import { simulationModels } from '../../../design/simulate/models';
 import { readScenario } from '../../../design/simulate/parse';
-import { scenarioNamed, tell } from '../../../design/simulate/scenario-for';
-import { stories } from '../../../design/simulate/stories';
+import { buildScenario, scenarioNamed } from '../../../design/simulate/scenario-for';
 import { descriptionOf, headlineOf, titleOf } from '../../../design/simulate/text';
-import { endAfter, type Frame, longestRun, type Scenario, type Step, type Trace } from '../../../design/simulate/types';
+import { endAfter, type Frame, maxRunMs, type Scenario, type Step, type Trace } from '../../../design/simulate/types';
 import { judge, simulate, type Verdict } from '../../../design/simulate/verdict';
-import { ways } from '../../../design/simulate/ways';
 import { select } from '../fields';
-import { openLine } from '../host';
-import { eyebrow, sign, title } from '../parts';
+import { connectToExtension } from '../host';
+import { eyebrow, title, toneIcon } from '../parts';
 import { prose } from '../prose';
 import { type Controls, clickLink, clocksTable, linksTable, nodesTable } from './controls';
 
-const pace = 700;
+const frameDurationMs = 700;
 
 /** The default playback position. By then all nodes have detected the partition, and clients on both sides have sent requests. */
-const telling = 4750;
+const defaultPositionMs = 4750;
 
 interface Page extends Controls {
   readonly trace: Trace;
@@ -38,15 +38,15 @@ interface Page extends Controls {
 }
 
 export function runSimulator(root: HTMLElement): void {
-  const line = openLine((message) => {
+  const line = connectToExtension((message) => {
     const next = message.type === 'simulation' ? readScenario(message.scenario) : undefined;
     if (next) begin(next);
   });
-  const kept = line.kept() as { readonly scenario?: unknown; readonly origin?: unknown; readonly at?: unknown } | undefined;
+  const kept = line.loadState() as { readonly scenario?: unknown; readonly origin?: unknown; readonly at?: unknown } | undefined;
   let scenario = readScenario(kept?.scenario) ?? (scenarioNamed('ra') as Scenario);
   /** The scenario before the user added steps. */
   let origin = readScenario(kept?.origin) ?? scenario;
-  let at = typeof kept?.at === 'number' ? kept.at : telling;
+  let at = typeof kept?.at === 'number' ? kept.at : defaultPositionMs;
   let trace = simulate(scenario);
   let verdict = judge(scenario, trace);
   let oneWay = false;
@@ -63,19 +63,19 @@ export function runSimulator(root: HTMLElement): void {
     scenario = next;
     trace = simulate(scenario);
     verdict = judge(scenario, trace);
-    look(from ?? Math.max(telling, trace.clashes[0]?.from ?? 0));
+    look(from ?? Math.max(defaultPositionMs, trace.clashes[0]?.from ?? 0));
   }
 
   /** Inserts steps at the playback position, after any existing steps at that time. */
   function add(...added: readonly Step[]): void {
     const steps = [...scenario.steps.filter((one) => one.at <= at), ...added, ...scenario.steps.filter((one) => one.at > at)];
-    const until = scenario.until && Math.min(longestRun, Math.max(scenario.until, endAfter(added)));
+    const until = scenario.until && Math.min(maxRunMs, Math.max(scenario.until, endAfter(added)));
     change({ ...scenario, steps, ...(until && { until }) }, at);
   }
 
   function look(next: number): void {
-    at = Math.min(next, trace.until, longestRun);
-    line.keep({ scenario: toFile(scenario), origin: toFile(origin), at });
+    at = Math.min(next, trace.until, maxRunMs);
+    line.saveState({ scenario: toFile(scenario), origin: toFile(origin), at });
     show();
   }
 
@@ -85,7 +85,7 @@ export function runSimulator(root: HTMLElement): void {
 
   function play(on: boolean): void {
     clearInterval(timer);
-    timer = on ? setInterval(() => next(), pace) : undefined;
+    timer = on ? setInterval(() => next(), frameDurationMs) : undefined;
     if (on && indexNow() === trace.frames.length - 1) look(0);
     show();
   }
@@ -132,7 +132,7 @@ function view(page: Page): TemplateResult {
     <header>${eyebrow('Design', 'A model of the cluster: it runs none of your code')} ${title('Partition simulator')}</header>
     <div>${controls(page)}</div>
     <div class="stage">
-      <div class="drawing" @click=${(event: Event) => clickLink(event, page)}>${drawing(clusterSvg(scenario, frame), 'cluster')}</div>
+      <div class="drawing" @click=${(event: Event) => clickLink(event, page)}>${cachedSvgNode(clusterSvg(scenario, frame), 'cluster')}</div>
       <div class="telling">
         ${verdictView(page.verdict)}
         <div class="actions">
@@ -153,12 +153,13 @@ function view(page: Page): TemplateResult {
 }
 
 /** The dropdown id for the selected design's default fault sequence. */
-const ownStory = 'own';
+const defaultStoryId = 'own';
 
 function controls({ scenario, begin }: Page): TemplateResult {
   const { way, kind, nodes, story } = scenario;
   const isFile = kind === fileKind;
-  const waysOf = (one: string): readonly string[] => Object.keys(ways).filter((id) => ways[id]?.kinds.includes(one));
+  const waysOf = (one: string): readonly string[] =>
+    Object.keys(simulationModels).filter((id) => simulationModels[id]?.kinds.includes(one));
   const kindChoices = Object.entries(kinds).map(([id, { guarantee }]) => ({ id, text: kindTitle(id), detail: guarantee }));
   // A dropdown needs its options before its value is set, so `keyed` recreates it when the options change.
   return html`<div class="controls">
@@ -169,7 +170,7 @@ function controls({ scenario, begin }: Page): TemplateResult {
         isFile ? [{ id: fileKind, text: titleOf(scenario) }, ...kindChoices] : kindChoices,
         kind,
         (id) => {
-          if (id !== fileKind) begin(tell(waysOf(id).includes(way) ? way : (waysOf(id)[0] as string), id, undefined, story));
+          if (id !== fileKind) begin(buildScenario(waysOf(id).includes(way) ? way : (waysOf(id)[0] as string), id, undefined, story));
         },
       ),
     )}
@@ -181,25 +182,25 @@ function controls({ scenario, begin }: Page): TemplateResult {
               kind,
               select(
                 { id: 'sim-way', label: 'Kept or run with' },
-                waysOf(kind).map((id) => ({ id, text: ways[id]?.title ?? id, detail: ways[id]?.about ?? '' })),
+                waysOf(kind).map((id) => ({ id, text: simulationModels[id]?.title ?? id, detail: simulationModels[id]?.about ?? '' })),
                 way,
-                (id) => begin(tell(id, kind, undefined, story)),
+                (id) => begin(buildScenario(id, kind, undefined, story)),
               ),
             ),
             select(
               { id: 'sim-story', label: 'What happens?' },
               [
-                { id: ownStory, text: 'Default story', detail: 'The fault that shows this design best, usually a partition.' },
-                ...Object.entries(stories).map(([id, one]) => ({ id, text: one.title, detail: one.about })),
+                { id: defaultStoryId, text: 'Default story', detail: 'The fault that shows this design best, usually a partition.' },
+                ...Object.entries(faultScripts).map(([id, one]) => ({ id, text: one.title, detail: one.about })),
               ],
-              story ?? ownStory,
-              (id) => begin(tell(way, kind, nodes, id === ownStory ? undefined : id)),
+              story ?? defaultStoryId,
+              (id) => begin(buildScenario(way, kind, nodes, id === defaultStoryId ? undefined : id)),
             ),
             select(
               { id: 'sim-nodes', label: 'Nodes' },
               ['2', '3', '4', '5', '6', '7', '8', '9'].map((id) => ({ id, text: id })),
               String(nodes),
-              (id) => begin(tell(way, kind, Number(id), story)),
+              (id) => begin(buildScenario(way, kind, Number(id), story)),
             ),
           ]
     }
@@ -212,7 +213,7 @@ function verdictView(verdict: Verdict): TemplateResult {
   const { state, text, service, twoOwners } = verdict;
   const tone = twoOwners ? 'neutral' : ({ kept: 'good', broken: 'bad', open: 'neutral' } as const)[state];
   return html`<section class="callout ${tone}" aria-labelledby="verdict">
-    <h2 id="verdict">${sign(tone)} ${headlineOf(verdict)}</h2>
+    <h2 id="verdict">${toneIcon(tone)} ${headlineOf(verdict)}</h2>
     ${[text, service].map((sentence) => (sentence ? html`<p>${sentence}</p>` : nothing))}
   </section>`;
 }
@@ -222,7 +223,7 @@ const [pageWidth, pageMargin] = [1200, 20];
 
 function timeline({ scenario, trace, at, look }: Page): TemplateResult {
   const width = Math.min(document.documentElement.clientWidth, pageWidth) - 2 * pageMargin;
-  return html`<div class="timeline">${drawing(timelineSvg(scenario, trace, width), 'timeline')}
+  return html`<div class="timeline">${cachedSvgNode(timelineSvg(scenario, trace, width), 'timeline')}
     <input
       type="range"
       class="scrubber"
@@ -238,13 +239,13 @@ function timeline({ scenario, trace, at, look }: Page): TemplateResult {
 }
 
 /** As many as fit beside the diagram. */
-const mostRequests = 6;
+const maxListedRequests = 6;
 
 /** Lists the last client requests and their replies, numbered as in the timeline. */
 function requestsView({ trace: { operations }, at }: Page): TemplateResult {
   return html`<ul class="plain requests" aria-label="Requests">
     ${operations
-      .slice(-mostRequests)
+      .slice(-maxListedRequests)
       .map(
         (operation) =>
           html`<li class=${operation.request.at > at ? 'quiet' : ''}>${operation.id}. ${describeRequest(operation.request)}: <strong>${describeAnswer(operation)}</strong></li>`,
@@ -252,13 +253,13 @@ function requestsView({ trace: { operations }, at }: Page): TemplateResult {
   </ul>`;
 }
 
-const drawings = new Map<string, { readonly text: string; readonly node: Node }>();
+const svgNodeCache = new Map<string, { readonly text: string; readonly node: Node }>();
 
 /** Parses SVG text into a DOM node, cached per `key` until the text changes. */
-function drawing(text: string, key: string): Node {
-  const kept = drawings.get(key);
+function cachedSvgNode(text: string, key: string): Node {
+  const kept = svgNodeCache.get(key);
   if (kept?.text === text) return kept.node;
   const node = document.importNode(new DOMParser().parseFromString(text, 'image/svg+xml').documentElement, true);
-  drawings.set(key, { text, node });
+  svgNodeCache.set(key, { text, node });
   return node;
 }

@@ -1,25 +1,25 @@
 /** The project's call graph, built from summaries: callees, callers, and searches for the calls that a call leads to. */
 
-import { type FileFacts, firstFound, firstFrom, functionClauseOf, onceFor } from '../../elixir/facts';
+import { type FileFacts, firstFound, functionClauseOf, lowerBoundIndex, onceFor } from '../../elixir/facts';
 import type { Call, Capture, Expr } from '../../elixir/ir';
-import { apart, step } from '../../elixir/step-budget';
+import { countSteps, withSeparateBudget } from '../../elixir/step-budget';
 import {
+  cachesDefinedByUse,
   callbacksRunBy,
   functionsWhere,
   libraryFunctionOf,
   libraryFunctions,
-  mayHaveRow,
+  mayBeLibraryFunction,
   splitName,
-  usedCaches,
 } from '../../libraries/functions';
-import type { Doing, LibraryFunction } from '../../libraries/library';
+import type { LibraryEffect, LibraryFunction } from '../../libraries/library';
 import type { Place, Range } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import { defineCallIndex } from '../summaries/call-index';
 import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
 import type { CallSite, FileSummary, Step, Summary, Term } from '../summaries/summary';
 import { summaryOf } from '../summaries/summary-reads';
-import { overlap } from '../values/pattern-matching';
+import { shapesOverlap } from '../values/pattern-matching';
 
 export type { CallSite };
 
@@ -31,7 +31,7 @@ export const callSitesInFunction = (fn: Summary): readonly CallSite[] => fn.step
 export const stepsIn = (code: Code, module: string): readonly Step[] => code.functionsOf(module).flatMap(({ steps }) => steps);
 
 /** The result of checking a `Condition` against the project. */
-export interface Answer {
+export interface ConditionAnswer {
   readonly holds: boolean;
   /** `because` explains why the condition holds, `shows` why it does not, and `at` locates the evidence. */
   readonly because?: string;
@@ -40,10 +40,10 @@ export interface Answer {
 }
 
 /** Returns the library table's entry for the called function, or undefined if it has none. */
-export function libraryOf(code: Code, { calls, arity }: Asked): LibraryFunction | undefined {
+export function libraryOf(code: Code, { calls, arity }: PartialStep): LibraryFunction | undefined {
   const named = libraryNames.get(calls);
   if (named) return libraryFunctionOf({ module: named.module, name: named.name, arity }, code.versions);
-  return ofUsers(code, calls, () => findLibrary(code, calls));
+  return libraryLookupMemo(code, calls, () => findLibrary(code, calls));
 }
 
 const libraryNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
@@ -51,89 +51,89 @@ const libraryNames = new Map([...libraryFunctions.keys()].map((full) => [full, s
 /** Returns the calls in a file for which `libraryOf` may have an entry. */
 export const libraryCallsIn = (file: FileSummary): readonly CallSite[] => libraryCalls(file, '');
 
-const libraryCalls = defineCallIndex('calls of libraries', ({ calls }) => (mayHaveRow(calls) ? [''] : []));
+const libraryCalls = defineCallIndex('calls of libraries', ({ calls }) => (mayBeLibraryFunction(calls) ? [''] : []));
 
 /** Memo for `findLibrary`, which also resolves the functions that a project module gets by `use` of a cache library. */
-const ofUsers = onceForName<LibraryFunction | undefined>();
+const libraryLookupMemo = onceForName<LibraryFunction | undefined>();
 
 function findLibrary(code: Code, calls: string): LibraryFunction | undefined {
   const { module, name } = splitName(calls);
   const known = libraryFunctionOf({ module, name });
   if (known) return known;
-  const used = usedCaches.find(
+  const used = cachesDefinedByUse.find(
     (cache) => libraryFunctions.has(`${cache}.${name}`) && code.moduleNamed(module)?.uses.some((use) => use.module === cache),
   );
   return used === undefined ? undefined : libraryFunctions.get(`${used}.${name}`);
 }
 
 /** A `Step` of which only the callee's name is required. */
-type Asked = Pick<Step, 'calls'> & Partial<Step>;
+type PartialStep = Pick<Step, 'calls'> & Partial<Step>;
 
 /** Returns the project functions that a call runs. For `GenServer.call(MyServer, …)`, that is the server's callback. */
-export function calleesOf(code: Code, call: Asked): readonly Summary[] {
-  step();
+export function calleesOf(code: Code, call: PartialStep): readonly Summary[] {
+  countSteps();
   const library = libraryOf(code, call);
   if (library && !library.callback) return [];
   const named = targetsOf(code, call).flatMap(code.functionsNamed);
-  return named.filter((each) => library || call.arity === undefined || takes(each, call.arity));
+  return named.filter((each) => library || call.arity === undefined || acceptsArity(each, call.arity));
 }
 
-const takes = ({ minArity, arity }: Summary, given: number): boolean => minArity <= given && given <= arity;
+const acceptsArity = ({ minArity, arity }: Summary, given: number): boolean => minArity <= given && given <= arity;
 
 /** Whether a server callback's clause may match the call's message. True unless their tags differ, and for any other function. */
-const mayTake = (callee: Summary, clause: number, { args = [] }: Asked): boolean =>
-  !isServer(callee) || overlap(callee.heads[clause]?.[0], messageOf(callee, args));
+const mayMatchMessage = (callee: Summary, clause: number, { args = [] }: PartialStep): boolean =>
+  !isServerCallback(callee) || shapesOverlap(callee.heads[clause]?.[0], messageOf(callee, args));
 
 /** Whether these arguments may select the clause: its head can match, and no earlier head matches a constant more specifically. */
 export function isClauseFor({ heads }: Summary, clause: number, args: readonly Term[]): boolean {
   const own = heads[clause] ?? [];
   const given = own.map((_, at) => args[at]?.constant);
   const isCloser = (head: string | undefined, at: number): boolean => head !== undefined && head === given[at] && own[at] === undefined;
-  return overlap(own, given) && !heads.slice(0, clause).some((earlier) => overlap(earlier, given) && earlier.some(isCloser));
+  return shapesOverlap(own, given) && !heads.slice(0, clause).some((earlier) => shapesOverlap(earlier, given) && earlier.some(isCloser));
 }
 
 /** The message is the argument after the server's name. */
 const messageOf = ({ module }: Summary, args: readonly Term[]): string | undefined =>
   args[args.findIndex(({ constant }) => constant === module) + 1]?.constant;
 
-const isServer = ({ name, callback }: Summary): boolean => callback !== undefined && /^handle_(?:call|cast)$/.test(name);
+const isServerCallback = ({ name, callback }: Summary): boolean => callback !== undefined && /^handle_(?:call|cast)$/.test(name);
 
-const callers = onceForSummary<readonly CallSite[]>();
+const callersMemo = onceForSummary<readonly CallSite[]>();
 
 /** Returns the callers of the function that contains the site. For a server callback, only those whose message may match its clause. */
 export function callersOf(code: Code, { function: callee, at }: CallSite): readonly CallSite[] {
   const found = callersOfFunction(code, callee);
   const { clause } = stepAt({ function: callee, at });
-  return found.filter((caller) => mayTake(callee, clause, stepAt(caller)));
+  return found.filter((caller) => mayMatchMessage(callee, clause, stepAt(caller)));
 }
 
 /** Like `callersOf`, but only within the same module, so no other file is read. */
 export function callersInModule(code: Code, site: CallSite): readonly CallSite[] {
   const { function: fn } = site;
   return callsIn(code, code.filesCalling({ ...fn, isPrivate: true }), fn).filter(
-    (caller) => caller.function.module === fn.module && mayTake(fn, stepAt(site).clause, stepAt(caller)),
+    (caller) => caller.function.module === fn.module && mayMatchMessage(fn, stepAt(site).clause, stepAt(caller)),
   );
 }
 
 /** Every call in the project that runs the function. */
 export function callersOfFunction(code: Code, callee: Summary): readonly CallSite[] {
-  const found = callers(code, callee, '', () => apart(() => findCallers(code, callee)));
-  step(1 + found.length);
+  const found = callersMemo(code, callee, '', () => withSeparateBudget(() => findCallers(code, callee)));
+  countSteps(1 + found.length);
   return found;
 }
 
 const findCallers = (code: Code, callee: Summary): readonly CallSite[] =>
-  callsIn(code, isServer(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee), callee);
+  callsIn(code, isServerCallback(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee), callee);
 
 function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): readonly CallSite[] {
   const full = `${callee.module}.${callee.name}`;
-  const [name, takesAny] = [lastPart(full), isServer(callee)];
+  const [name, takesAny] = [lastPart(full), isServerCallback(callee)];
   const found: CallSite[] = [];
   for (const file of files) {
     for (const site of callsByName(file, name)) {
-      step();
+      countSteps();
       const call = stepAt(site);
-      if (takesAny || takes(callee, call.arity)) for (const target of targetsOf(code, call)) if (target === full) found.push(site);
+      if (takesAny || acceptsArity(callee, call.arity)) for (const target of targetsOf(code, call)) if (target === full) found.push(site);
     }
   }
   return found;
@@ -147,13 +147,13 @@ const callsByName = defineCallIndex('calls by name', ({ calls }) => {
 });
 
 /** How many calls deep a search goes. Real matches are rarely deeper. */
-export const depth = 3;
+export const maxCallDepth = 3;
 
-const isOneOf = (wanted: ReadonlySet<Doing>, library: LibraryFunction | undefined): boolean =>
+const isOneOf = (wanted: ReadonlySet<LibraryEffect>, library: LibraryFunction | undefined): boolean =>
   library !== undefined && wanted.has(library.does);
 
 /** Finds the first matching call that runs in the same process when a call does: the call itself, or one that it leads to. */
-export interface Search {
+export interface CallSearch {
   (code: Code, at: CallSite, hops?: number): CallSite | undefined;
   readonly word: RegExp;
 }
@@ -162,15 +162,17 @@ export interface Search {
  * Defines a search for calls that satisfy `is`. Results are memoized per function. `word` is a prefilter: it must match the text of every
  * function that contains such a call.
  */
-export function searchFor(word: RegExp, is: (code: Code, step: Step, at: CallSite) => boolean): Search {
+export function defineCallSearch(word: RegExp, is: (code: Code, step: Step, at: CallSite) => boolean): CallSearch {
   const inFunctions = onceForSummary<CallSite | undefined>();
-  const search = (code: Code, at: CallSite, hops = depth): CallSite | undefined => {
+  const search = (code: Code, at: CallSite, hops = maxCallDepth): CallSite | undefined => {
     const call = stepAt(at);
     if (is(code, call, at)) return at;
     if (hops === 0 || !targetsOf(code, call).some((name) => code.mayReach(name, word, hops - 1))) return undefined;
     for (const callee of calleesOf(code, call)) {
-      const sent = isServer(callee) ? messageOf(callee, call.args) : undefined;
-      const found = inFunctions(code, callee, `${hops} ${sent ?? ''}`, () => apart(() => inside(code, callee, call, hops - 1)));
+      const sent = isServerCallback(callee) ? messageOf(callee, call.args) : undefined;
+      const found = inFunctions(code, callee, `${hops} ${sent ?? ''}`, () =>
+        withSeparateBudget(() => inside(code, callee, call, hops - 1)),
+      );
       if (found) return found;
     }
     return undefined;
@@ -179,7 +181,8 @@ export function searchFor(word: RegExp, is: (code: Code, step: Step, at: CallSit
     // Try direct calls before deeper ones: they are more likely the function's purpose.
     for (const within of [0, hops]) {
       for (const [at, each] of fn.steps.entries()) {
-        const found = mayTake(fn, each.clause, call) && !runsElsewhere(each) ? search(code, { function: fn, at }, within) : undefined;
+        const found =
+          mayMatchMessage(fn, each.clause, call) && !runsInOtherProcess(each) ? search(code, { function: fn, at }, within) : undefined;
         if (found) return found;
       }
     }
@@ -189,35 +192,37 @@ export function searchFor(word: RegExp, is: (code: Code, step: Step, at: CallSit
 }
 
 /** The names of the functions that a call may run: its own, or the callback of the server that is called. */
-function targetsOf(code: Code, call: Asked): readonly string[] {
+function targetsOf(code: Code, call: PartialStep): readonly string[] {
   if (!call.calls.includes('.')) return call.within === undefined ? [] : code.meaningsOf(call.calls, call.within);
   const callback = libraryOf(code, call)?.callback;
   return callback ? (call.args ?? []).flatMap(({ constant }) => (constant === undefined ? [] : `${constant}.${callback}`)) : [call.calls];
 }
 
 /** Whether the call is in a closure that another process runs. Ignores the outermost `around` entries of `under`. */
-export const runsElsewhere = ({ under }: Step, around = 0): boolean => under.slice(around).some((name) => starting.has(name));
+export const runsInOtherProcess = ({ under }: Step, around = 0): boolean => under.slice(around).some((name) => spawningFunctions.has(name));
 
-const starting = new Set(functionsWhere(({ does, waits }) => does === 'another process' || (does === 'runs on other nodes' && !waits)));
+const spawningFunctions = new Set(
+  functionsWhere(({ does, waits }) => does === 'another process' || (does === 'runs on other nodes' && !waits)),
+);
 
 /** A file's function summaries, by the offset of the function's name. */
-const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((fn) => [fn.places.name.start, fn])));
+const summariesByNameOffset = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((fn) => [fn.places.name.start, fn])));
 
 /** The steps of a function in the order of the text. */
-const placesOf = onceFor((fn: Summary) => fn.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start));
+const stepOffsetsOf = onceFor((fn: Summary) => fn.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start));
 
 /** Returns the summary of the function that contains the expression. */
 export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
   const def = functionClauseOf(file, e)?.def;
-  return def && byName(file).get(def.nameRange.start);
+  return def && summariesByNameOffset(file).get(def.nameRange.start);
 }
 
 /** Maps a call in the IR to its step in the function's summary. Undefined if the summary omits the call. */
 export function callSiteOf(file: FileFacts, call: Call | Capture): CallSite | undefined {
   const { start } = call.kind === 'call' ? call.callee : call.range;
   const fn = summaryAround(file, call) ?? summaryOf(file).functions.find(({ name }) => name === '');
-  const places = fn ? placesOf(fn) : [];
-  const first = firstFrom(places, start, (place) => place.start);
+  const places = fn ? stepOffsetsOf(fn) : [];
+  const first = lowerBoundIndex(places, start, (place) => place.start);
   // All calls of an inlined wrapper share one offset, so tell them apart by name.
   const here = places.slice(first, first + 8).filter((place) => place.start === start);
   const place = here.find(({ at }) => lastPart(fn?.steps[at]?.calls ?? '') === call.name) ?? here[0];
@@ -228,31 +233,35 @@ export function callSiteOf(file: FileFacts, call: Call | Capture): CallSite | un
 export function callSitesIn(file: FileFacts, e: Expr): readonly CallSite[] {
   const fn = summaryAround(file, e);
   if (!fn) return [];
-  const places = placesOf(fn);
+  const places = stepOffsetsOf(fn);
   const inside: CallSite[] = [];
-  for (let next = firstFrom(places, e.range.start, (place) => place.start); (places[next]?.start ?? e.range.end) < e.range.end; next++) {
-    step();
+  for (
+    let next = lowerBoundIndex(places, e.range.start, (place) => place.start);
+    (places[next]?.start ?? e.range.end) < e.range.end;
+    next++
+  ) {
+    countSteps();
     const at = places[next]?.at;
     if (at !== undefined) inside.push({ function: fn, at });
   }
   inside.sort((a, b) => a.at - b.at);
   const around = Math.min(...inside.map((site) => stepAt(site).under.length));
-  return inside.filter((site) => !runsElsewhere(stepAt(site), around));
+  return inside.filter((site) => !runsInOtherProcess(stepAt(site), around));
 }
 
 /** Returns the first match of `search` among the function's calls and what they lead to. */
-export function findInFunction(search: Search, code: Code, fn: Summary): CallSite | undefined {
+export function findInFunction(search: CallSearch, code: Code, fn: Summary): CallSite | undefined {
   return firstFound(fn.steps.keys(), (at) => search(code, { function: fn, at }));
 }
 
 /** Returns the first match of `search` among the expression's calls and what they lead to. Direct calls come first. */
-export function findIn(search: Search, code: Code, file: FileFacts, e: Expr, hops?: number): CallSite | undefined {
+export function findInExpr(search: CallSearch, code: Code, file: FileFacts, e: Expr, hops?: number): CallSite | undefined {
   const inside = callSitesIn(file, e);
   return firstFound([0, hops], (within) => firstFound(inside, (site) => search(code, site, within)));
 }
 
 /** Returns the constructs and higher-order calls that enclose the call in its function, such as `catch` or `Task.async`. */
-export function runnersOf(file: FileFacts, call: Call | Capture): readonly string[] {
+export function enclosingRunnersOf(file: FileFacts, call: Call | Capture): readonly string[] {
   const site = callSiteOf(file, call);
   return site ? stepAt(site).under : [];
 }
@@ -261,7 +270,7 @@ export function runnersOf(file: FileFacts, call: Call | Capture): readonly strin
 export const maxFunctions = 50;
 
 /** Whether `name` is a library function of kind `what`, or a project function that passes one of its parameters to one. */
-export function runsIn(code: Code, name: string, what: Doing): boolean {
+export function runsArgumentAs(code: Code, name: string, what: LibraryEffect): boolean {
   const library = libraryOf(code, { calls: name });
   if (library) return library.does === what;
   return code
@@ -274,35 +283,37 @@ export function runsIn(code: Code, name: string, what: Doing): boolean {
 export const placeOf = ({ function: fn, at }: CallSite): Place => ({ path: fn.path, range: fn.places.steps[at] as Range });
 
 /** Whether a call site, such as a search result, is this call of the IR. */
-export const isCall = (site: CallSite, { callee }: Call): boolean =>
+export const isSiteOfCall = (site: CallSite, { callee }: Call): boolean =>
   placeOf(site).range.start === callee.start && placeOf(site).range.end === callee.end;
 
 /** Whether a call has one of the `wanted` effects, directly or through its callees. */
-export function does(code: Code, call: Asked, wanted: ReadonlySet<Doing>, hops = depth): boolean {
+export function leadsToEffect(code: Code, call: PartialStep, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): boolean {
   const library = libraryOf(code, call);
   if (isOneOf(wanted, library)) return true;
-  return hops > 0 && calleesOf(code, call).some((callee) => doesWithin(code, callee, call, wanted, hops - 1));
+  return hops > 0 && calleesOf(code, call).some((callee) => calleeLeadsToEffect(code, callee, call, wanted, hops - 1));
 }
 
-const answers = onceForSummary<boolean>();
+const effectsMemo = onceForSummary<boolean>();
 
-function doesWithin(code: Code, callee: Summary, call: Asked, wanted: ReadonlySet<Doing>, hops: number): boolean {
-  step();
-  const sent = isServer(callee) ? messageOf(callee, call.args ?? []) : undefined;
-  return answers(code, callee, `${hops} ${[...wanted].join()} ${sent ?? ''}`, () =>
-    apart(() => callee.steps.some((each) => mayTake(callee, each.clause, call) && does(code, each, wanted, hops))),
+function calleeLeadsToEffect(code: Code, callee: Summary, call: PartialStep, wanted: ReadonlySet<LibraryEffect>, hops: number): boolean {
+  countSteps();
+  const sent = isServerCallback(callee) ? messageOf(callee, call.args ?? []) : undefined;
+  return effectsMemo(code, callee, `${hops} ${[...wanted].join()} ${sent ?? ''}`, () =>
+    withSeparateBudget(() =>
+      callee.steps.some((each) => mayMatchMessage(callee, each.clause, call) && leadsToEffect(code, each, wanted, hops)),
+    ),
   );
 }
 
-export const keyOf = ({ path, module, name, arity }: Summary): string => `${path} ${module}.${name}/${arity}`;
+export const summaryKeyOf = ({ path, module, name, arity }: Summary): string => `${path} ${module}.${name}/${arity}`;
 
-const schemas = onceForSummary<ReadonlySet<string>>();
-const none: ReadonlySet<string> = new Set();
+const schemasMemo = onceForSummary<ReadonlySet<string>>();
+const noSchemas: ReadonlySet<string> = new Set();
 
 /** Returns the schemas named in the function, or in its callees, wherever a call has one of the `wanted` effects. */
-export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<Doing>, hops = depth): ReadonlySet<string> {
-  return schemas(code, fn, `${hops} ${[...wanted].join()}`, () =>
-    apart(() => {
+export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): ReadonlySet<string> {
+  return schemasMemo(code, fn, `${hops} ${[...wanted].join()}`, () =>
+    withSeparateBudget(() => {
       const isHere = fn.steps.some((step) => isOneOf(wanted, libraryOf(code, step)));
       const own = isHere ? schemasNamed(code, fn.names) : [];
       return new Set([...own, ...fn.steps.flatMap((step) => [...schemasOf(code, step, wanted, hops)])]);
@@ -311,8 +322,8 @@ export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<Doing>, h
 }
 
 /** Like `schemasIn`, for a call with a `wanted` effect: the schemas of its callees, and those passed as arguments. */
-export function schemasOf(code: Code, call: Asked, wanted: ReadonlySet<Doing>, hops = depth): ReadonlySet<string> {
-  if (hops === 0 || !does(code, call, wanted, hops)) return none;
+export function schemasOf(code: Code, call: PartialStep, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): ReadonlySet<string> {
+  if (hops === 0 || !leadsToEffect(code, call, wanted, hops)) return noSchemas;
   const given = schemasNamed(
     code,
     (call.args ?? []).flatMap(({ constant }) => constant ?? []),

@@ -8,10 +8,10 @@ import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
 import { bodiesOf, definitionOf, definitionsOf, inputsOf, localCallsOf } from '../values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../values/flow/backward';
-import { each, everything } from '../values/flow/parts';
-import { depth } from './call-graph';
+import { everything, withPath } from '../values/flow/parts';
+import { maxCallDepth } from './call-graph';
 
-export interface Makeup {
+export interface ValueComposition {
   /** The called functions, as `Module.function`. */
   readonly calls: readonly string[];
   /** Modules that are used as values. */
@@ -30,12 +30,12 @@ export interface Makeup {
  * Follows every input of a value, including keys and call arguments. `limit` keeps only the nearest parts of a large value, so the total
  * cost of many queries stays linear.
  */
-const ingredients: Flow<never> = {
+const allInputsFlow: Flow<never> = {
   limit: 300,
   frames: 0,
   stopAt: (file, e) => parameterAt(file, e)?.owner.def.callback !== undefined,
   through: (file, e) =>
-    e.kind === 'variable' || parameterAt(file, e) ? undefined : each([...inputsOf(file, e), ...definitionsOf(file, e)], [everything]),
+    e.kind === 'variable' || parameterAt(file, e) ? undefined : withPath([...inputsOf(file, e), ...definitionsOf(file, e)], [everything]),
 };
 
 /** The arguments that calls in the file pass for a variable; undefined unless it is a parameter, or a part of one. */
@@ -47,8 +47,8 @@ export function argumentsFor(file: FileFacts, e: Expr): readonly Expr[] | undefi
 }
 
 /** Collects what the values are built from, following variables, attributes, functions and parameters within the file. */
-export function makeupOf(file: FileFacts, values: readonly Expr[]): Makeup {
-  const { visits, ends } = traceBack(file, ingredients, each(values, [everything]));
+export function compositionOf(file: FileFacts, values: readonly Expr[]): ValueComposition {
+  const { visits, ends } = traceBack(file, allInputsFlow, withPath(values, [everything]));
   const parts = [...new Set(visits.map(({ e }) => e))].filter((e) => !parameterAt(file, e));
   return {
     calls: parts.flatMap((e) => ((e.kind === 'call' || e.kind === 'capture') && e.module !== undefined ? calledName(e) : [])),
@@ -74,7 +74,7 @@ function ownKeyOf(file: FileFacts, e: Expr): string | undefined {
   return isLookup ? undefined : key.value;
 }
 
-export const merged = (all: readonly Makeup[]): Makeup => ({
+export const mergeCompositions = (all: readonly ValueComposition[]): ValueComposition => ({
   calls: all.flatMap(({ calls }) => calls),
   modules: all.flatMap(({ modules }) => modules),
   atoms: all.flatMap(({ atoms }) => atoms),
@@ -83,21 +83,21 @@ export const merged = (all: readonly Makeup[]): Makeup => ({
   isGiven: all.some(({ isGiven }) => isGiven),
 });
 
-const resultsIn = (file: FileFacts): readonly (Makeup & { readonly name: string })[] =>
+const returnCompositionsIn = (file: FileFacts): readonly (ValueComposition & { readonly name: string })[] =>
   functionsIn(file)
     .filter(({ kind }) => kind === 'def' || kind === 'defdelegate')
-    .map((def) => ({ ...makeupOf(file, bodiesOf(def)), name: fullNameOf(def) }));
+    .map((def) => ({ ...compositionOf(file, bodiesOf(def)), name: fullNameOf(def) }));
 
 /** Extends a composition with the return values of the public project functions that it calls, transitively. */
-export function acrossFiles(code: Code, makeup: Makeup): Makeup {
+export function extendAcrossFiles(code: Code, makeup: ValueComposition): ValueComposition {
   const all = [makeup];
   const seen = new Set<string>();
   let names = makeup.calls;
-  for (let hops = 0; hops < depth; hops++) {
+  for (let hops = 0; hops < maxCallDepth; hops++) {
     const fresh = names.filter((name) => !seen.has(name) && seen.add(name));
-    const results = fresh.flatMap((name) => gatherNamed(code, name, resultsIn));
+    const results = fresh.flatMap((name) => gatherNamed(code, name, returnCompositionsIn));
     all.push(...results);
     names = results.flatMap(({ calls }) => calls);
   }
-  return { ...merged(all), isGiven: makeup.isGiven };
+  return { ...mergeCompositions(all), isGiven: makeup.isGiven };
 }

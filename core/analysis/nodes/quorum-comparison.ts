@@ -7,14 +7,14 @@ import type { Binary, Expr } from '../../elixir/ir';
  * - `majority`: exactly a majority.
  * - `over`: a majority is not enough for some cluster size.
  */
-export type Need = 'half' | 'majority' | 'over';
+export type QuorumRequirement = 'half' | 'majority' | 'over';
 
 /** An expression that is about half of some total: `div(n, 2)`, `n / 2`, `div(n, 2) + 1`. */
-export interface HalfBased {
+export interface HalfThreshold {
   /** The expression that is halved. */
   readonly total: Expr;
   /** One requirement per interpretation of the total. `div(n + 1, 2)` has two, since the cluster size may be `n` or `n + 1`. */
-  readonly needs: readonly Need[];
+  readonly needs: readonly QuorumRequirement[];
   /** The arithmetic expression that does the halving, after following names to their definitions. */
   readonly bound: Expr;
   /** The names that were followed, outermost first. */
@@ -22,10 +22,10 @@ export interface HalfBased {
 }
 
 /** The parts of `a >= b`, or of `a |> Kernel.>=(b)`. */
-export type Sides = Pick<Binary, 'operator' | 'operatorRange' | 'left' | 'right'>;
+export type ComparisonParts = Pick<Binary, 'operator' | 'operatorRange' | 'left' | 'right'>;
 
 /** A comparison of a count with a half of a total, or with a number near it. */
-export interface QuorumComparison extends HalfBased, Sides {
+export interface QuorumComparison extends HalfThreshold, ComparisonParts {
   readonly expr: Expr;
   readonly count: Expr;
   /** Whether the comparison is true when the count is too low, as in `votes < quorum`. */

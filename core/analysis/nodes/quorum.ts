@@ -11,20 +11,20 @@ import { calledFunction, definitionOf, localCallsOf, onlyCallOf, resultsOf, resu
 import { numberOf } from '../values/evaluation/evaluate';
 import { operationOf } from '../values/evaluation/functions';
 import { isAboutVotes } from './counted-nodes';
-import type { HalfBased, Need, QuorumComparison, Sides } from './quorum-comparison';
+import type { ComparisonParts, HalfThreshold, QuorumComparison, QuorumRequirement } from './quorum-comparison';
 import { countsNodesWithoutSelf } from './visible-nodes';
 
 /** A hypothetical edit to a comparison, for checking what it would then require. */
-export interface Change {
+export interface ComparisonChange {
   readonly operator?: string;
   /** Added to the value of `bound`. */
   readonly add?: number;
 }
 
-type Evaluate = (values: readonly number[]) => number;
+type CompiledFormula = (values: readonly number[]) => number;
 
-const comparing: ReadonlySet<string> = new Set(['>=', '>', '<=', '<', '==']);
-const halving: ReadonlySet<string> = new Set([
+const comparisonOperators: ReadonlySet<string> = new Set(['>=', '>', '<=', '<', '==']);
+const divisionOperations: ReadonlySet<string> = new Set([
   'Kernel.div',
   ':erlang.div',
   'Integer.floor_div',
@@ -38,10 +38,10 @@ const halving: ReadonlySet<string> = new Set([
 const hopLimit = 6;
 
 /** The cluster sizes at which a threshold is evaluated: common ones, and large ones that distinguish a half from a third. */
-const sizes = [2, 3, 4, 5, 6, 7, 8, 9, 40, 41];
+const sampleClusterSizes = [2, 3, 4, 5, 6, 7, 8, 9, 40, 41];
 
 /** The state of `compile` for one arithmetic expression. */
-interface Reading {
+interface CompileState {
   readonly file: FileFacts;
   /** The unknowns of the formula: operands that are not arithmetic themselves. */
   readonly leaves: Expr[];
@@ -57,11 +57,11 @@ interface Reading {
 
 /** Every comparison of a count with a half of a total, or with a majority of it, in the order of the text. */
 export const quorumComparisonsIn = onceFor((file: FileFacts): readonly QuorumComparison[] =>
-  file.exprs.some(halves) ? collect(file.exprs, (e) => (sidesOf(e) && comparisonOf(file, e)) ?? []) : [],
+  file.exprs.some(mayHalveOrDouble) ? collect(file.exprs, (e) => (sidesOf(e) && comparisonOf(file, e)) ?? []) : [],
 );
 
 /** Whether the expression may halve or double something. A cheap prefilter for files with quorum comparisons. */
-function halves(e: Expr): boolean {
+function mayHalveOrDouble(e: Expr): boolean {
   if (e.kind === 'float') return e.value === 0.5;
   if (e.kind === 'call') return /^(?:(?:floor_|ceil_)?div|bsr|[/*]|>>>)$/.test(e.name);
   return e.kind === 'binary' && (e.operator === '/' || e.operator === '>>>' || (e.operator === '*' && (isTwo(e.left) || isTwo(e.right))));
@@ -70,9 +70,9 @@ function halves(e: Expr): boolean {
 const isTwo = (e: Expr): boolean => e.kind === 'integer' && e.value === 2;
 
 /** Whether exactly a majority would be needed after the change. */
-export function isMajorityAfter(file: FileFacts, comparison: QuorumComparison, change: Change): boolean {
+export function isMajorityAfter(file: FileFacts, comparison: QuorumComparison, change: ComparisonChange): boolean {
   const changed = comparisonOf(file, comparison.expr, change, comparison.bound);
-  return changed !== undefined && needsOnly(changed, 'majority');
+  return changed !== undefined && alwaysRequires(changed, 'majority');
 }
 
 /** The operator that differs where both sides are equal: `>=` and `>`, `<` and `<=`. */
@@ -81,23 +81,23 @@ export function oppositeAtEquality({ operator }: QuorumComparison): string | und
 }
 
 /** Interprets `e` as a quorum comparison, optionally with `change` applied to it. Undefined if it is not one. */
-export function comparisonOf(file: FileFacts, e: Expr, change: Change = {}, bound?: Expr): QuorumComparison | undefined {
+export function comparisonOf(file: FileFacts, e: Expr, change: ComparisonChange = {}, bound?: Expr): QuorumComparison | undefined {
   const sides = sidesOf(e);
   if (!sides) return undefined;
   const shifted = bound && change.add ? { at: bound, by: change.add } : undefined;
   for (const countIsLeft of [true, false]) {
     const [countSide, totalSide] = countIsLeft ? [sides.left, sides.right] : [sides.right, sides.left];
     const leaves: Expr[] = [];
-    const counting = reading(file, leaves, true, shifted);
+    const counting = newCompileState(file, leaves, true, shifted);
     const count = compile(counting, countSide);
     const counted = leaves.length;
-    const totalling = reading(file, leaves, false, shifted);
+    const totalling = newCompileState(file, leaves, false, shifted);
     const total = compile(totalling, totalSide);
     if (leaves.length !== 2 || counted === 0 || (counted === 2) !== (factorOf(file, totalSide) !== undefined)) continue;
     if (!counting.scaled && !totalling.scaled) continue;
     const passes = (values: readonly number[]): boolean =>
       compare(change.operator ?? sides.operator, count(values), total(values), countIsLeft);
-    const result = needsOf(file, leaves[1] as Expr, totalling.offset, passes);
+    const result = requirementsOf(file, leaves[1] as Expr, totalling.offset, passes);
     if (!result) continue;
     const halves = (totalling.scaled ? totalling : counting).bound ?? totalSide;
     const through = [...totalling.through, ...counting.through.filter((name) => name !== leaves[0])];
@@ -106,12 +106,12 @@ export function comparisonOf(file: FileFacts, e: Expr, change: Change = {}, boun
   return undefined;
 }
 
-function sidesOf(e: Expr): Sides | undefined {
+function sidesOf(e: Expr): ComparisonParts | undefined {
   if (e.kind === 'binary') {
     const { operator, operatorRange, left, right } = e;
-    return comparing.has(operator) ? { operator, operatorRange, left, right } : undefined;
+    return comparisonOperators.has(operator) ? { operator, operatorRange, left, right } : undefined;
   }
-  if (e.kind !== 'call' || !comparing.has(e.name)) return undefined;
+  if (e.kind !== 'call' || !comparisonOperators.has(e.name)) return undefined;
   const [left, right] = e.args;
   return left && right && { operator: e.name, operatorRange: { start: e.callee.end - e.name.length, end: e.callee.end }, left, right };
 }
@@ -123,29 +123,29 @@ function factorOf(file: FileFacts, e: Expr): number | undefined {
 }
 
 /** Interprets `e` as the threshold in `count >= e`. Undefined unless it is about half of some total. */
-export function halfBased(file: FileFacts, e: Expr): HalfBased | undefined {
-  const state = reading(file, [], false);
+export function halfThresholdOf(file: FileFacts, e: Expr): HalfThreshold | undefined {
+  const state = newCompileState(file, [], false);
   const value = compile(state, e);
   const total = state.leaves[0];
   if (!total || state.leaves.length !== 1 || !state.scaled) return undefined;
-  const result = needsOf(file, total, state.offset, ([count, n]) => (count as number) >= value([n as number]));
+  const result = requirementsOf(file, total, state.offset, ([count, n]) => (count as number) >= value([n as number]));
   return result && !result.refuses ? { total, needs: result.needs, bound: state.bound ?? e, through: state.through } : undefined;
 }
 
-function reading(file: FileFacts, leaves: Expr[], sumsAreCounts: boolean, shifted?: Reading['shifted']): Reading {
+function newCompileState(file: FileFacts, leaves: Expr[], sumsAreCounts: boolean, shifted?: CompileState['shifted']): CompileState {
   return { file, leaves, through: [], sumsAreCounts, offset: 0, scaled: false, ...(shifted && { shifted }) };
 }
 
 /** Classifies a comparison by evaluating it at each sample size, or at the actual total if that is a constant. */
-function needsOf(
+function requirementsOf(
   file: FileFacts,
   total: Expr,
   offset: number,
   passes: (values: readonly number[]) => boolean,
-): { readonly needs: readonly Need[]; readonly refuses: boolean } | undefined {
+): { readonly needs: readonly QuorumRequirement[]; readonly refuses: boolean } | undefined {
   const known = numberOf(file, total);
-  const tried = known === undefined ? sizes : [known];
-  const needs: Need[] = [];
+  const tried = known === undefined ? sampleClusterSizes : [known];
+  const needs: QuorumRequirement[] = [];
   let refuses = false;
   for (const added of sizesAdded(file, total, offset)) {
     const surplus = tried.map((n) => {
@@ -153,7 +153,7 @@ function needsOf(
       if (threshold?.refuses) refuses = true;
       return threshold?.surplus ?? Number.NaN;
     });
-    const need = needFor(surplus);
+    const need = requirementForSurplus(surplus);
     if (need) needs.push(need);
   }
   return needs.length > 0 ? { needs, refuses } : undefined;
@@ -165,7 +165,7 @@ function sizesAdded(file: FileFacts, total: Expr, offset: number): readonly numb
   return offset === 1 && countsNodesWithoutSelf(file, total) ? [1] : [0, offset];
 }
 
-function needFor(surplus: readonly number[]): Need | undefined {
+function requirementForSurplus(surplus: readonly number[]): QuorumRequirement | undefined {
   if (surplus.some(Number.isNaN)) return undefined;
   if (surplus.every((d) => d === 0)) return 'majority';
   if (surplus.every((d) => d <= 0 && d >= -2)) return 'half';
@@ -193,62 +193,62 @@ function compare(operator: string, count: number, total: number, countIsLeft: bo
 }
 
 /** Compiles arithmetic to a function of its unknowns. Anything that is not arithmetic becomes an unknown. */
-function compile(state: Reading, e: Expr): Evaluate {
-  const evaluate = operation(state, e);
+function compile(state: CompileState, e: Expr): CompiledFormula {
+  const evaluate = compileOperation(state, e);
   if (state.shifted?.at !== e) return evaluate;
   const { by } = state.shifted;
   return (values) => evaluate(values) + by;
 }
 
-function operation(state: Reading, e: Expr): Evaluate {
+function compileOperation(state: CompileState, e: Expr): CompiledFormula {
   const factor = factorOf(state.file, e);
   if (factor !== undefined) return () => factor;
   const parts = partsOf(e);
   if (parts) {
-    if (isCount(state, parts)) return leaf(state, e);
+    if (isCount(state, parts)) return compileUnknown(state, e);
     if (!parts.sum) {
       state.scaled = true;
-      state.bound ??= outermost(state, e);
+      state.bound ??= outermostArithmetic(state, e);
     }
     const [a, b] = parts.operands.map((operand, i) =>
       // The dividend is the cluster size, so it is an unknown even if it is a literal.
-      i === 0 && parts.halves && isNumber(operand) ? leaf(state, operand) : compile(state, operand),
+      i === 0 && parts.halves && isNumber(operand) ? compileUnknown(state, operand) : compile(state, operand),
     );
     if (parts.sum) state.offset ||= offsetOf(state, parts);
     return (values) => parts.compute(a?.(values) ?? Number.NaN, b?.(values) ?? Number.NaN);
   }
   const next = nextDefinition(state.file, e);
-  if (!next || state.through.length >= hopLimit || !reachesArithmetic(state, next, hopLimit)) return leaf(state, e);
-  if (!passedOn(e)) state.through.push(e);
+  if (!next || state.through.length >= hopLimit || !reachesArithmetic(state, next, hopLimit)) return compileUnknown(state, e);
+  if (!unwrapArithmetic(e)) state.through.push(e);
   return compile(state, next);
 }
 
 /** Whether a sum is treated as one unknown: always on the count's side, and otherwise if no operand is a literal or a division. */
-function isCount(state: Reading, { sum, operands }: Parts): boolean {
+function isCount(state: CompileState, { sum, operands }: ArithmeticParts): boolean {
   return sum && (state.sumsAreCounts || !operands.some((operand) => isNumber(operand) || partsOf(operand)?.halves));
 }
 
 /** Returns the outermost arithmetic around `e`: `div(n, 2) + 1` for its `div(n, 2)`. */
-function outermost(state: Reading, e: Expr): Expr {
+function outermostArithmetic(state: CompileState, e: Expr): Expr {
   const parent = parentOf(state.file, e);
-  return parent && partsOf(parent) ? outermost(state, parent) : e;
+  return parent && partsOf(parent) ? outermostArithmetic(state, parent) : e;
 }
 
 /** 1 for `others + 1`, -1 for `members - 1`; zero for any other sum. */
-function offsetOf(state: Reading, { name, operands }: Parts): number {
+function offsetOf(state: CompileState, { name, operands }: ArithmeticParts): number {
   const [left, right] = operands as [Expr, Expr];
   const [number, other] = isNumber(right) ? [right, left] : [left, right];
   if (!isNumber(number) || !state.leaves.includes(other)) return 0;
   return name === '+' ? number.value : number === right ? -number.value : 0;
 }
 
-function leaf(state: Reading, e: Expr): Evaluate {
+function compileUnknown(state: CompileState, e: Expr): CompiledFormula {
   let index = state.leaves.findIndex((other) => sameValue(state.file, other, e));
   if (index < 0) index = state.leaves.push(e) - 1;
   return (values) => values[index] ?? Number.NaN;
 }
 
-interface Parts {
+interface ArithmeticParts {
   readonly name: string;
   readonly operands: readonly Expr[];
   readonly sum: boolean;
@@ -256,14 +256,16 @@ interface Parts {
   compute(a: number, b: number): number;
 }
 
-function partsOf(e: Expr): Parts | undefined {
+function partsOf(e: Expr): ArithmeticParts | undefined {
   const operation = operationOf(e);
-  return operation && { ...operation, sum: operation.name === '+' || operation.name === '-', halves: halving.has(operation.name) };
+  return (
+    operation && { ...operation, sum: operation.name === '+' || operation.name === '-', halves: divisionOperations.has(operation.name) }
+  );
 }
 
 const isNumber = (e: Expr): e is Extract<Expr, { readonly kind: 'integer' | 'float' }> => e.kind === 'integer' || e.kind === 'float';
 
-function reachesArithmetic(state: Reading, e: Expr, hops: number): boolean {
+function reachesArithmetic(state: CompileState, e: Expr, hops: number): boolean {
   const parts = partsOf(e);
   if (parts) return !isCount(state, parts);
   const next = hops > 0 ? nextDefinition(state.file, e) : undefined;
@@ -271,7 +273,7 @@ function reachesArithmetic(state: Reading, e: Expr, hops: number): boolean {
 }
 
 /** The arithmetic in `then(n, &div(&1, 2))` and in `max(div(n, 2), 1)`. */
-function passedOn(e: Expr): Expr | undefined {
+function unwrapArithmetic(e: Expr): Expr | undefined {
   const [first, second] = e.kind === 'call' && e.module === 'Kernel' ? e.args : [];
   if (e.kind !== 'call' || !first || !second) return undefined;
   if (e.name === 'then')
@@ -285,7 +287,7 @@ function passedOn(e: Expr): Expr | undefined {
  * caller.
  */
 function nextDefinition(file: FileFacts, e: Expr): Expr | undefined {
-  const definition = passedOn(e) ?? definitionOf(file, e, 1);
+  const definition = unwrapArithmetic(e) ?? definitionOf(file, e, 1);
   if (definition !== e) return definition;
   if (e.kind === 'field') {
     const written = fieldWrites(file, e, e.name);
@@ -297,12 +299,12 @@ function nextDefinition(file: FileFacts, e: Expr): Expr | undefined {
 }
 
 /** Matches names such as `quorum`, `majority` and `write_quorum_size`. */
-export function namesQuorum(name: string): boolean {
+export function isQuorumName(name: string): boolean {
   return /(?:^|_)(?:quorum|majority)(?:_size)?$/.test(name);
 }
 
 /** Matches names such as `votes_needed`, `required_acks` and `threshold`, which are quorums only if they count votes or nodes. */
-const namesThreshold = (name: string): boolean =>
+const isThresholdName = (name: string): boolean =>
   /(?:^|_)(?:quorum|majority|threshold|needed|required|min_(?:acks|votes))(?:_|$)/.test(name);
 
 /** A value with a name: `name = value`, `@name value`, `name: value`, the result of `def name`, `:name -> value`. */
@@ -314,12 +316,12 @@ export interface NamedValue {
 }
 
 /** A value of about half a total, whose name suggests a quorum. */
-export interface NamedQuorum extends HalfBased, NamedValue {}
+export interface NamedQuorum extends HalfThreshold, NamedValue {}
 
 export const namedQuorumsIn = onceFor((file: FileFacts): readonly NamedQuorum[] =>
-  namedValuesIn(file, (name) => namesQuorum(name) || namesThreshold(name)).flatMap((named) => {
-    const half = partsOf(passedOn(named.value) ?? named.value) && halfBased(file, named.value);
-    return half && (namesQuorum(named.name) || isAboutVotes(file, named.name, half.total)) ? [{ ...half, ...named }] : [];
+  namedValuesIn(file, (name) => isQuorumName(name) || isThresholdName(name)).flatMap((named) => {
+    const half = partsOf(unwrapArithmetic(named.value) ?? named.value) && halfThresholdOf(file, named.value);
+    return half && (isQuorumName(named.name) || isAboutVotes(file, named.name, half.total)) ? [{ ...half, ...named }] : [];
   }),
 );
 
@@ -357,7 +359,7 @@ const readsIn = onceFor((file: FileFacts) =>
 );
 
 /** Trigger: every file with a quorum decision has an identifier that contains one of these. */
-export const quorumParts: readonly string[] = (
+export const quorumWordParts: readonly string[] = (
   'quorum majorit vote ballot elect consensus acks acked ack_ _ack confirm approv grant promise raft paxos leader cluster members member_ ' +
   'node servers server_ peers peer_ replica participant instances acceptor'
 ).split(' ');
@@ -367,21 +369,21 @@ export const halfPattern =
   /(?<![</])(?:\b|_)div\b|\bbsr\b|Kernel\.[/*]|\/\s*2\b(?<![&`-][\w.?!]{1,80}\/2)|>>>|(?<![-\w])0\.5\b|\b(?:2|100)\s*\*|\*\s*(?:2|100)\b/;
 
 /** Whether every interpretation of the threshold has this requirement. */
-export function needsOnly(half: HalfBased, need: Need): boolean {
+export function alwaysRequires(half: HalfThreshold, need: QuorumRequirement): boolean {
   return half.needs.every((n) => n === need);
 }
 
 /** Whether `e` is integer arithmetic to which an edit can append ` + 1` without parentheses. */
-export function isWhole(e: Expr): boolean {
+export function canAppendPlusOne(e: Expr): boolean {
   if (e.kind === 'binary')
-    return (e.operator === '+' || e.operator === '-') && [e.left, e.right].every((side) => isNumber(side) || isWhole(side));
+    return (e.operator === '+' || e.operator === '-') && [e.left, e.right].every((side) => isNumber(side) || canAppendPlusOne(side));
   return e.kind === 'call' && !e.piped && /^(?:Kernel\.(?:div|trunc|floor)|Integer\.floor_div)$/.test(`${e.module}.${e.name}`);
 }
 
-export const isOperand = (of: Expr | undefined): boolean => of?.kind === 'binary' || (of?.kind === 'call' && /^\W/.test(of.name));
+export const isOperatorExpr = (of: Expr | undefined): boolean => of?.kind === 'binary' || (of?.kind === 'call' && /^\W/.test(of.name));
 
 /** Formats an expression for a message: its source in backticks if that is short and simple, or else "the" and `otherwise`. */
-export function shortName(file: FileFacts, e: Expr, otherwise: string): string {
+export function describeForMessage(file: FileFacts, e: Expr, otherwise: string): string {
   const text = textOf(file, e.range);
   return text.length <= 40 && !/[\n`]/.test(text) ? `\`${text}\`` : `the ${otherwise}`;
 }
@@ -398,7 +400,7 @@ export function boundIsUsedOnce(file: FileFacts, { bound, through }: QuorumCompa
 }
 
 /** Returns the total, or the argument passed for it if it is a parameter of a helper that was followed. */
-export function actualTotal(file: FileFacts, { total, through }: HalfBased): Expr {
+export function actualTotal(file: FileFacts, { total, through }: HalfThreshold): Expr {
   const source = parameterBehind(file, total);
   if (!source) return total;
   const { def } = source.clause;

@@ -2,23 +2,23 @@
 
 import { type FileFacts, firstFound, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
 import { arrowValuesOf, type Call, calledName, children, type Expr } from '../../elixir/ir';
-import { doesAny, libraryFunctionOf } from '../../libraries/functions';
+import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
+import { sameFileCallers, someCallPath } from '../solver/call-paths';
 import { defineFlow } from '../solver/flow';
-import { inFile, someWay } from '../solver/ways';
 import { fieldWrites } from '../summaries/field-writes';
 import type { Code } from '../summaries/project-code';
-import { definitionOf, exprsRunBy, ingredientsOf } from '../values/data-flow';
+import { definitionOf, dependenciesInFileOf, exprsRunBy } from '../values/data-flow';
 import { evaluate } from '../values/evaluation/evaluate';
 import { listOf, lookUp, textOf } from '../values/evaluation/value';
 import { type Flow, parameterAt } from '../values/flow/backward';
-import { each, type Part } from '../values/flow/parts';
-import { counting, settings, transparent } from '../values/known-functions';
+import { type Part, withPath } from '../values/flow/parts';
+import { conversionFunctions, settingReaders, sizeFunctions } from '../values/known-functions';
 import { allOrigins, mayComeFrom, type Origin, originsOf } from '../values/origins';
-import { namesTag } from '../values/pattern-matching';
+import { patternHasTag } from '../values/pattern-matching';
 
 /** Whether the value is certainly the length of `Node.list`, which excludes the local node. */
 export function countsNodesWithoutSelf(file: FileFacts, e: Expr): boolean {
-  const isOthers = (o: Origin) => o.kind === 'nodes' && o.counted && !o.self && doesAny(o.at, 'lists nodes');
+  const isOthers = (o: Origin) => o.kind === 'nodes' && o.counted && !o.self && hasAnyEffect(o.at, 'lists nodes');
   return allOrigins(originsOf(file, e), isOthers);
 }
 
@@ -31,62 +31,62 @@ export function visibleNodesOf(file: FileFacts, e: Expr): readonly Extract<Origi
 /** Returns the call that lists the visible nodes from which `list` is built: `for n <- [node() | Node.list()], do: {:kv, n}`. */
 export function visibleNodesBehind(file: FileFacts, list: Expr): Call | undefined {
   // Stop at remote calls: their replies are not derived from the list of nodes that were called.
-  const isRemote = (e: Expr) => e.kind === 'call' && (libraryFunctionOf(e)?.waits || doesAny(e, 'runs on other nodes'));
-  const origins = ingredientsOf(file, list, isRemote).flatMap((e) => originsOf(file, e));
-  return origins.flatMap((o) => (o.kind === 'nodes' && !o.counted && doesAny(o.at, 'lists nodes') ? o.at : []))[0];
+  const isRemote = (e: Expr) => e.kind === 'call' && (libraryFunctionOf(e)?.waits || hasAnyEffect(e, 'runs on other nodes'));
+  const origins = dependenciesInFileOf(file, list, isRemote).flatMap((e) => originsOf(file, e));
+  return origins.flatMap((o) => (o.kind === 'nodes' && !o.counted && hasAnyEffect(o.at, 'lists nodes') ? o.at : []))[0];
 }
 
 /** A flow to the reasons why a node list or count shrinks in a partition: `Node.list/0`, a filter by ping, or removal on `:nodedown`. */
-export const shrinking = {
+export const shrinkageSpec = {
   from(file, e, path) {
     if (path.length > 0) return undefined;
     if (e.kind === 'call' && libraryFunctionOf(e)?.visible) return 'listed';
-    if (e.kind === 'call' && settings.has(calledName(e))) return 'configured';
+    if (e.kind === 'call' && settingReaders.has(calledName(e))) return 'configured';
     const tests = e.kind === 'for' ? e.steps.filter((step) => step.kind !== 'arrow') : isSelection(e) ? e.args.slice(1) : [];
     if (exprsRunBy(file, tests).some(isLivenessTest)) return 'probed';
     return isRemoval(e) && runsOnMessage(file, e, 'nodedown') && 'removed';
   },
-  through: (_file, e, path) => (path.length === 0 ? sizedBy(e)?.map((part): Part => [part, []]) : undefined),
-  stopAt: (file, e, path) => path.length === 0 && isSnapshot(file, e),
+  through: (_file, e, path) => (path.length === 0 ? sizeOperandsOf(e)?.map((part): Part => [part, []]) : undefined),
+  stopAt: (file, e, path) => path.length === 0 && isStoredByInit(file, e),
   // Without a behaviour, only the name of a field connects its reads with its writes.
   besides(file, e, [field, ...rest]) {
     const owner = field?.startsWith('.') ? parameterAt(file, e)?.owner.def : undefined;
-    return field && owner?.kind === 'def' && !owner.callback ? each(fieldWrites(file, e, field.slice(1)), rest) : [];
+    return field && owner?.kind === 'def' && !owner.callback ? withPath(fieldWrites(file, e, field.slice(1)), rest) : [];
   },
 } satisfies Flow<Shrinkage | 'configured'>;
 
 type Shrinkage = 'listed' | 'probed' | 'removed';
 
-const sizes = defineFlow<Shrinkage | 'configured'>('shrinking nodes', shrinking);
+const shrinkageFlow = defineFlow<Shrinkage | 'configured'>('shrinking nodes', shrinkageSpec);
 
 /**
  * Returns the nearest reason why `total` shrinks. Ignores a node listing in another file if the value may also come from a setting, since
  * the listing is then only a fallback.
  */
 export function shrinkageOf(file: FileFacts, total: Expr, code?: Code) {
-  const { sources } = sizes.into(file, total, code);
+  const { sources } = shrinkageFlow.into(file, total, code);
   const isConfigured = sources.some(({ found }) => found === 'configured');
   return firstFound(sources, ({ found, at, expr }) =>
     found === 'configured' || (found === 'listed' && isConfigured && !expr) ? undefined : { found, at, expr },
   );
 }
 
-const wholeSizes = defineFlow<Shrinkage | 'configured'>('all shrinking nodes', {
-  ...shrinking,
-  stopAt: (file, e, path) => /^Enum\.(?:take|take_random|slice)$/.test(calledName(e)) || shrinking.stopAt(file, e, path),
+const unslicedShrinkageFlow = defineFlow<Shrinkage | 'configured'>('all shrinking nodes', {
+  ...shrinkageSpec,
+  stopAt: (file, e, path) => /^Enum\.(?:take|take_random|slice)$/.test(calledName(e)) || shrinkageSpec.stopAt(file, e, path),
 });
 
 /** Whether a total that shrinks counts only some picked nodes, such as the replicas of a partition. */
 export const countsPickedNodes = (file: FileFacts, total: Expr, code?: Code): boolean =>
-  wholeSizes.into(file, total, code).sources.every(({ found }) => found === 'configured');
+  unslicedShrinkageFlow.into(file, total, code).sources.every(({ found }) => found === 'configured');
 
 /** Returns the source expression of `shrinkageOf`, looking only within the file. */
-export const shrinkingSourceOf = (file: FileFacts, total: Expr): Expr | undefined => sourceOf(total, file);
+export const shrinkingSourceOf = (file: FileFacts, total: Expr): Expr | undefined => memoizedShrinkingSource(total, file);
 
-const sourceOf = onceFor((total: Expr, file: FileFacts) => shrinkageOf(file, total)?.expr);
+const memoizedShrinkingSource = onceFor((total: Expr, file: FileFacts) => shrinkageOf(file, total)?.expr);
 
 /** Whether `e` is computed in `init/1` and stored in the state, so it does not shrink afterwards. */
-const isSnapshot = (file: FileFacts, e: Expr): boolean =>
+const isStoredByInit = (file: FileFacts, e: Expr): boolean =>
   functionClauseOf(file, e)?.def.name === 'init' &&
   /^(?:pair|tuple)$/.test(parentOf(file, e)?.kind ?? '') &&
   !mayComeFrom(file, e, 'parameter', 'call');
@@ -99,12 +99,12 @@ export const isRemoval = (e: Expr): boolean =>
 /** Whether `e` is in a clause that matches one of the message tags, or in a function of the file that such a clause leads to. */
 export function runsOnMessage(file: FileFacts, e: Expr, ...tags: readonly string[]): boolean {
   const handles = (site: Expr) =>
-    functionClauseOf(file, site)?.clause.patterns.some((pattern) => tags.some((tag) => namesTag(pattern, tag)));
-  return someWay(e, { ...inFile(file), stopAt: (site) => handles(site) || undefined }).answer === 'yes';
+    functionClauseOf(file, site)?.clause.patterns.some((pattern) => tags.some((tag) => patternHasTag(pattern, tag)));
+  return someCallPath(e, { ...sameFileCallers(file), stopAt: (site) => handles(site) || undefined }).answer === 'yes';
 }
 
 /** Returns the operands that determine the size or count of `e`. Undefined leaves the step to the solver's defaults. */
-function sizedBy(e: Expr): readonly Expr[] | undefined {
+function sizeOperandsOf(e: Expr): readonly Expr[] | undefined {
   // A literal adds a fixed number; anything else may add the configured members.
   const variablePart = (parts: readonly Expr[]): readonly Expr[] => {
     const open = parts.filter((part) => part.kind !== 'integer' && (part.kind !== 'list' || part.tail));
@@ -115,12 +115,12 @@ function sizedBy(e: Expr): readonly Expr[] | undefined {
   if (e.kind !== 'call') return undefined;
   const name = calledName(e);
   if (/^(?:Kernel\.(?:\+\+?|max)|Enum\.concat)$/.test(name)) return variablePart(e.args);
-  const keepsSize = /^Enum\.(?:map|into)$/.test(name) || counting.has(name) || (transparent.has(name) && e.name !== 'then');
+  const keepsSize = /^Enum\.(?:map|into)$/.test(name) || sizeFunctions.has(name) || (conversionFunctions.has(name) && e.name !== 'then');
   return keepsSize ? e.args.slice(0, 1) : undefined;
 }
 
 /** How many voting members a list has, where that is known. */
-export function countOf(file: FileFacts, members: Expr): number | undefined {
+export function votingMemberCountOf(file: FileFacts, members: Expr): number | undefined {
   const { items, open } = listOf(evaluate(file, members));
   return open ? undefined : items.filter((item) => !/non_voter|promotable/.test(textOf(lookUp(item, 'membership')) ?? '')).length;
 }

@@ -2,17 +2,17 @@
 
 import { type FileFacts, type ModuleDef, moduleOf, ownCallsTo } from '../../elixir/facts';
 import { type Call, type Capture, type Expr, isAtom } from '../../elixir/ir';
-import { apart } from '../../elixir/step-budget';
+import { withSeparateBudget } from '../../elixir/step-budget';
 import { knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSiteOf, maxFunctions, runsElsewhere, stepAt, summaryAround } from '../calls/call-graph';
-import { byFunction, waysTo } from '../solver/ways';
-import { isBeside } from '../sources/file-role';
+import { type CallSite, callSiteOf, maxFunctions, runsInOtherProcess, stepAt, summaryAround } from '../calls/call-graph';
+import { callPathsTo, projectCallersByFunction } from '../solver/call-paths';
+import { isTestOrScript } from '../sources/file-role';
 import { type Code, codeAround, onceForSummary } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
 
 /** A place where a process starts to run project code that leads to a call. */
-export interface Entry {
+export interface ProcessEntryPoint {
   /**
    * - `callback`: `function` is a callback of its `behaviour`.
    * - `task`: `function` spawns the process.
@@ -25,30 +25,34 @@ export interface Entry {
   readonly through: readonly CallSite[];
 }
 
-const known = onceForSummary<readonly Entry[]>();
+const entryPointsMemo = onceForSummary<readonly ProcessEntryPoint[]>();
 
 /** Returns the entry points that lead to a call, nearest first. */
-export function entriesOf(code: Code, site: CallSite | undefined): readonly Entry[] {
+export function entryPointsOf(code: Code, site: CallSite | undefined): readonly ProcessEntryPoint[] {
   if (!site) return [];
-  if (runsElsewhere(stepAt(site))) return [{ kind: 'task', function: site.function, through: [] }];
-  return entriesOfFunction(code, site.function);
+  if (runsInOtherProcess(stepAt(site))) return [{ kind: 'task', function: site.function, through: [] }];
+  return entryPointsOfFunction(code, site.function);
 }
 
 /** Whether the call is in a closure that is passed to another process. */
 export function isInTask(file: FileFacts, call: Call | Capture): boolean {
   const site = callSiteOf(file, call);
-  return site !== undefined && runsElsewhere(stepAt(site));
+  return site !== undefined && runsInOtherProcess(stepAt(site));
 }
 
-export const entriesOfFunction = (code: Code, fn: Summary): readonly Entry[] =>
-  known(code, fn, '', () => apart(() => [...findEntries(code, fn)]));
+export const entryPointsOfFunction = (code: Code, fn: Summary): readonly ProcessEntryPoint[] =>
+  entryPointsMemo(code, fn, '', () => withSeparateBudget(() => [...findEntryPoints(code, fn)]));
 
-function* findEntries(code: Code, fn: Summary): Iterable<Entry> {
+function* findEntryPoints(code: Code, fn: Summary): Iterable<ProcessEntryPoint> {
   const start = { function: fn, at: 0 };
-  const isTask = (site: CallSite): boolean => site !== start && runsElsewhere(stepAt(site));
+  const isTask = (site: CallSite): boolean => site !== start && runsInOtherProcess(stepAt(site));
   const stopAt = (site: CallSite) => isTask(site) || site.function.behaviour !== undefined || undefined;
   const entered = new Set<Summary>();
-  for (const { site, path, end } of waysTo([start], { ...byFunction(code), stopAt, limits: { functions: maxFunctions } })) {
+  for (const { site, path, end } of callPathsTo([start], {
+    ...projectCallersByFunction(code),
+    stopAt,
+    limits: { functions: maxFunctions },
+  })) {
     if (!end || (!isTask(site) && entered.has(site.function))) continue;
     const kind = isTask(site) ? 'task' : end === 'found' ? 'callback' : end === 'limit' ? 'unknown' : 'uncalled';
     if (kind !== 'task') entered.add(site.function);
@@ -58,10 +62,10 @@ function* findEntries(code: Code, fn: Summary): Iterable<Entry> {
 
 const behaviourOf = ({ behaviour = '' }: Summary) => knownBehaviours.get(behaviour);
 
-export const takesRequest = (fn: Summary): boolean => behaviourOf(fn)?.per === 'request';
+export const isRequestHandler = (fn: Summary): boolean => behaviourOf(fn)?.per === 'request';
 
 /** Returns the unit that the process lives for: `request`, `LiveView`, `connection` or `job`. Undefined if it may be long-lived. */
-export function lifetimeOf({ kind, function: fn }: Entry): string | undefined {
+export function lifetimeOf({ kind, function: fn }: ProcessEntryPoint): string | undefined {
   const per = kind === 'callback' ? behaviourOf(fn)?.per : undefined;
   // A plug's `init/1` does not run per request: it prepares the options for all of them.
   return per === 'pool' || (per === 'request' && fn.callback?.endsWith('.init/1')) ? undefined : per;
@@ -69,14 +73,16 @@ export function lifetimeOf({ kind, function: fn }: Entry): string | undefined {
 
 /** Whether several processes are known to run the call concurrently. */
 export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>
-  entriesOf(code, callSiteOf(file, call)).some((entry) => lifetimeOf(entry) !== undefined || behaviourOf(entry.function)?.per === 'pool');
+  entryPointsOf(code, callSiteOf(file, call)).some(
+    (entry) => lifetimeOf(entry) !== undefined || behaviourOf(entry.function)?.per === 'pool',
+  );
 
 /** Whether only the callbacks of its own module's process run an expression: no other code can get there. */
 export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
   const start = summaryAround(file, e);
   const mayBeOwn = start && (start.isPrivate || start.callback !== undefined);
-  const entries = mayBeOwn ? entriesOfFunction(codeAround(file, undefined), start) : [];
-  const isOwn = ({ kind, function: fn, through }: Entry): boolean =>
+  const entries = mayBeOwn ? entryPointsOfFunction(codeAround(file, undefined), start) : [];
+  const isOwn = ({ kind, function: fn, through }: ProcessEntryPoint): boolean =>
     kind === 'callback' &&
     fn.callback !== undefined &&
     behaviourOf(fn)?.isProcess === true &&
@@ -86,7 +92,7 @@ export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
 
 /** Whether a person runs the function: it is in a script, a seed, a Mix task or the main module of an escript. */
 export function isRunByHand(code: Code, { path, module }: Summary): boolean {
-  if (isBeside(path) || module.startsWith('Mix.Tasks.') || code.moduleNamed(module)?.uses.some((use) => use.module === 'Mix.Task'))
+  if (isTestOrScript(path) || module.startsWith('Mix.Tasks.') || code.moduleNamed(module)?.uses.some((use) => use.module === 'Mix.Task'))
     return true;
   return code.gather(['use Mix.Project', 'main_module'], escriptsIn).includes(module);
 }
@@ -100,16 +106,16 @@ export function isOneOff(file: FileFacts, e: Expr): boolean {
   return fn !== undefined && /^Mix\.|[Mm]igrat/.test(`${fn.module}.${fn.name}`);
 }
 
-export interface Waiter extends Place {
+export interface BlockedCaller extends Place {
   /** `process`: a server callback blocks, and with it the whole mailbox. `request`: an HTTP request blocks. */
   readonly kind: 'process' | 'request';
   readonly callback: string;
 }
 
 /** Returns the server callback or request handler that blocks while the call waits, if one is known. */
-export function waiterOf(code: Code, file: FileFacts, call: Call): Waiter | undefined {
-  for (const { function: fn } of entriesOf(code, callSiteOf(file, call)).filter(({ kind }) => kind === 'callback')) {
-    const kind = takesRequest(fn) ? 'request' : behaviourOf(fn)?.isProcess ? 'process' : undefined;
+export function blockedCallerOf(code: Code, file: FileFacts, call: Call): BlockedCaller | undefined {
+  for (const { function: fn } of entryPointsOf(code, callSiteOf(file, call)).filter(({ kind }) => kind === 'callback')) {
+    const kind = isRequestHandler(fn) ? 'request' : behaviourOf(fn)?.isProcess ? 'process' : undefined;
     if (kind) return { kind, callback: fn.name, path: fn.path, range: fn.places.name };
   }
   return undefined;

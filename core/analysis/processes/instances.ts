@@ -2,7 +2,7 @@
 
 import { ancestorsOf, callsIn, collect, type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
-import { modulesThat, registries, singletons, takesOver } from '../../libraries/functions';
+import { clusterRegistryModules, modulesWithEffect, restartsOnOtherNode, singletonModules } from '../../libraries/functions';
 import { stepsIn } from '../calls/call-graph';
 import { lastPart } from '../sources/project-sources';
 import { perModule } from '../summaries/descriptions';
@@ -10,7 +10,7 @@ import type { Code } from '../summaries/project-code';
 import { definitionOf } from '../values/data-flow';
 import { optionsIn } from '../values/evaluation/evaluate';
 import { mayComeFrom } from '../values/origins';
-import { usualName } from '../values/process-state';
+import { defaultProcessNameOf } from '../values/process-state';
 
 export interface Instances {
   /** The scope that has one instance. `some nodes` means that the code does not show which nodes run one. */
@@ -21,10 +21,10 @@ export interface Instances {
 
 /** Returns how many instances of the module's process run, or undefined if the code does not show it. */
 export function instancesOf(code: Code, module: string, hops = 2): Instances | undefined {
-  const taken = code.gatherAt(module, namesIn).find((each) => each.module === module)?.data;
-  const named = taken && taken.per !== 'some nodes' ? taken : (addressed(code, module) ?? taken);
+  const taken = code.gatherAt(module, instancesByModuleIn).find((each) => each.module === module)?.data;
+  const named = taken && taken.per !== 'some nodes' ? taken : (instancesFromClientCalls(code, module) ?? taken);
   if (named?.per === 'cluster') return named;
-  const starts = code.gather([lastPart(module)], startsIn).filter((each) => each.module === module);
+  const starts = code.gather([lastPart(module)], childStartsIn).filter((each) => each.module === module);
   const [start, other] = starts;
   if (start && starts.every(({ how }) => how === 'singleton')) return { per: 'cluster', isKeyed: named?.isKeyed ?? false };
   const isEverywhere = !starts.some(({ how }) => how === 'conditional' || how === 'singleton');
@@ -41,47 +41,47 @@ export function instancesOf(code: Code, module: string, hops = 2): Instances | u
 const oneOnEachNode: Instances = { per: 'node', isKeyed: false };
 
 /** Infers one instance per node if the module calls `GenServer.call(__MODULE__, …)` or the equivalent cast. */
-const addressed = (code: Code, module: string): Instances | undefined =>
+const instancesFromClientCalls = (code: Code, module: string): Instances | undefined =>
   stepsIn(code, module).some(({ calls, args }) => /^GenServer\.(?:call|cast)$/.test(calls) && args[0]?.constant === module)
     ? oneOnEachNode
     : undefined;
 
-const namesIn = (file: FileFacts) =>
+const instancesByModuleIn = (file: FileFacts) =>
   perModule(file, (module) => {
     const calls = callsIn(file, module).filter((call) => moduleOf(file, call) === module);
-    const all = collect(calls, (call) => nameTakenBy(file, call) ?? []);
+    const all = collect(calls, (call) => instancesRegisteredBy(file, call) ?? []);
     return all.find(({ per }) => per === 'cluster') ?? all[0];
   });
 
-function nameTakenBy(file: FileFacts, { module, name, args }: Call): Instances | undefined {
+function instancesRegisteredBy(file: FileFacts, { module, name, args }: Call): Instances | undefined {
   const [first, second] = args;
   if (module === ':global' && name === 'register_name' && first && second && mayComeFrom(file, second, 'self'))
-    return instancesUnder(file, first, 'cluster');
+    return instancesForKey(file, first, 'cluster');
   if (!/^start(?:_link)?$/.test(name) || !args.some((arg) => arg.kind === 'alias' && arg.name === moduleOf(file, arg)?.name))
     return undefined;
   const given = optionsIn(file, args.at(-1)).get('name');
-  return given && (instancesNamed(file, given) ?? { per: 'some nodes', isKeyed: true });
+  return given && (instancesForName(file, given) ?? { per: 'some nodes', isKeyed: true });
 }
 
-function instancesNamed(file: FileFacts, given: Expr): Instances | undefined {
-  const name = usualName(file, given);
+function instancesForName(file: FileFacts, given: Expr): Instances | undefined {
+  const name = defaultProcessNameOf(file, given);
   if (name.kind === 'atom' || name.kind === 'alias') return oneOnEachNode;
   const [tag, second, third] = name.kind === 'tuple' ? name.items : [];
-  if (isAtom(tag, 'global') && second) return instancesUnder(file, second, 'cluster');
+  if (isAtom(tag, 'global') && second) return instancesForKey(file, second, 'cluster');
   if (!isAtom(tag, 'via') || !second || !third) return undefined;
   const registry = second.kind === 'alias' ? second.name : second.kind === 'atom' ? `:${second.value}` : '';
-  if (registry === 'Registry') return instancesUnder(file, third, 'node');
-  return registries.includes(registry) ? instancesUnder(file, third, 'cluster') : undefined;
+  if (registry === 'Registry') return instancesForKey(file, third, 'node');
+  return clusterRegistryModules.includes(registry) ? instancesForKey(file, third, 'cluster') : undefined;
 }
 
-function instancesUnder(file: FileFacts, key: Expr, per: Instances['per']): Instances {
+function instancesForKey(file: FileFacts, key: Expr, per: Instances['per']): Instances {
   const parts = [...descendants(definitionOf(file, key))].map((part) => definitionOf(file, part));
   const variable = parts.filter(({ kind }) => kind === 'variable' || kind === 'call' || kind === 'field');
   const others = variable.filter((part) => !mayComeFrom(file, part, 'this-node'));
   return { per: others.length < variable.length ? 'node' : per, isKeyed: others.length > 0 };
 }
 
-interface Start {
+interface ChildStart {
   readonly module: string;
   readonly within: string;
   /**
@@ -91,11 +91,11 @@ interface Start {
   readonly how: 'singleton' | 'listed' | 'conditional' | 'dynamic';
 }
 
-export const onOneNode = [...singletons, ...modulesThat('starts child').filter(takesOver)];
+export const singletonStarters = [...singletonModules, ...modulesWithEffect('starts child').filter(restartsOnOtherNode)];
 
 /** Finds the places where a module appears as a possible child spec: `Poller`, `{Poller, options}`. */
-const startsIn = (file: FileFacts): readonly Start[] =>
-  collect(file.exprs, (e): readonly Start[] => {
+const childStartsIn = (file: FileFacts): readonly ChildStart[] =>
+  collect(file.exprs, (e): readonly ChildStart[] => {
     const within = e.kind === 'alias' ? moduleOf(file, e)?.name : undefined;
     if (e.kind !== 'alias' || within === undefined || within === e.name) return [];
     const holder = parentOf(file, e);
@@ -104,8 +104,8 @@ const startsIn = (file: FileFacts): readonly Start[] =>
     const above = [...ancestorsOf(file, e)];
     const starterOf = (at: Expr) =>
       at.kind === 'call' ? at.module : at.kind === 'tuple' && at.items[0]?.kind === 'alias' && at.items[0].name;
-    const start = (how: Start['how']) => [{ module: e.name, within, how }];
-    if (above.some((at) => onOneNode.includes(starterOf(at) || ''))) return start('singleton');
+    const start = (how: ChildStart['how']) => [{ module: e.name, within, how }];
+    if (above.some((at) => singletonStarters.includes(starterOf(at) || ''))) return start('singleton');
     if (around.kind !== 'list' || above.some(({ kind }) => kind === 'for' || kind === 'fn')) return start('dynamic');
     // A list that a function returns directly is usually one of several, selected by the function's clauses.
     const isChosen = above.some(({ kind }) => /^(?:if|case|cond)$/.test(kind)) || !above.some(({ kind }) => /^(?:match|call)$/.test(kind));

@@ -1,37 +1,39 @@
 /** Whether anything runs a piece of code. */
 
-import { apart } from '../../elixir/step-budget';
+import { withSeparateBudget } from '../../elixir/step-budget';
 import { libraryFunctions } from '../../libraries/functions';
-import { callersOfFunction, keyOf, maxFunctions } from '../calls/call-graph';
-import { someWay } from '../solver/ways';
+import { callersOfFunction, maxFunctions, summaryKeyOf } from '../calls/call-graph';
+import { someCallPath } from '../solver/call-paths';
 import { type Code, onceInCode } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
 
-const known = onceInCode<string, boolean>();
+const reachabilityMemo = onceInCode<string, boolean>();
 
 /** Whether the function may be reachable from a callback, a module body or a reference by name. True if unknown. */
-export const isRun = (code: Code, fn: Summary): boolean => known(code, keyOf(fn), () => apart(() => findsWay(code, fn)));
+export const mayBeReachable = (code: Code, fn: Summary): boolean =>
+  reachabilityMemo(code, summaryKeyOf(fn), () => withSeparateBudget(() => mayHavePathFromEntry(code, fn)));
 
-function findsWay(code: Code, fn: Summary): boolean {
-  const { answer } = someWay(fn, {
+function mayHavePathFromEntry(code: Code, fn: Summary): boolean {
+  const { answer } = someCallPath(fn, {
     callers: (each) => callersOfFunction(code, each).map((caller) => caller.function),
-    stopAt: (each) => each.name === '' || isEntered(code, each) || code.filesCalling(each).some(({ broken }) => broken) || undefined,
+    stopAt: (each) =>
+      each.name === '' || isCalledImplicitly(code, each) || code.filesCalling(each).some(({ broken }) => broken) || undefined,
     limits: { functions: maxFunctions },
   });
   return answer !== 'no';
 }
 
 /** Whether the function may run without an explicit call: from a library, or through its name used as a value. */
-function isEntered(code: Code, { module, name, callback, behaviour }: Summary): boolean {
+function isCalledImplicitly(code: Code, { module, name, callback, behaviour }: Summary): boolean {
   // An application needs no `use Application`: its `mix.exs` names it.
   if (name === 'start' && code.filesWith(['use Mix.Project', `mod: {${module},`]).length > 0) return true;
   if (code.functionsOf(module).some(({ steps }) => steps.some(({ calls }) => libraryFunctions.get(calls)?.does === 'prepares a command')))
     return true;
   // A plug's `call` is a callback even without `@behaviour`.
   const isCallback = callback !== undefined || (name === 'call' && behaviour !== undefined);
-  const mayBeCallback = isCallback || startedWith.has(name) || code.moduleNamed(module)?.hasUnknownCallbacks === true;
+  const mayBeCallback = isCallback || childStartFunctions.has(name) || code.moduleNamed(module)?.hasUnknownCallbacks === true;
   return mayBeCallback ? code.isNamedElsewhere(module) : code.isNamedAsValue(module, name);
 }
 
 /** The functions that a supervisor calls on a child given by its module name: `children = [App.Counter]`. */
-const startedWith: ReadonlySet<string> = new Set(['start_link', 'child_spec']);
+const childStartFunctions: ReadonlySet<string> = new Set(['start_link', 'child_spec']);

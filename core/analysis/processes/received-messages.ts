@@ -1,29 +1,29 @@
 /** Checks which messages a module has clauses for. */
 
 import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../../elixir/facts';
-import { knownBehaviours, wordsFor } from '../../libraries/functions';
+import { knownBehaviours, moduleSearchWords } from '../../libraries/functions';
 import type { Code } from '../summaries/project-code';
 import type { ModuleSummary } from '../summaries/summary';
 import { isTuple, shapeOfPattern } from '../values/pattern-matching';
 
 /** Whether any clause in the module, of a function, `case` or `receive`, matches a tuple of this tag and size. */
-export function takesMessage(file: FileFacts, module: ModuleDef, tag: string, size: number): boolean {
-  return tuplesTaken(module, file).some((shape) => shape[0] === tag && shape.length === size);
+export function hasClauseForMessage(file: FileFacts, module: ModuleDef, tag: string, size: number): boolean {
+  return matchedTupleShapes(module, file).some((shape) => shape[0] === tag && shape.length === size);
 }
 
-const tuplesTaken = onceFor((module: ModuleDef, file: FileFacts) =>
+const matchedTupleShapes = onceFor((module: ModuleDef, file: FileFacts) =>
   exprsIn(file, module).flatMap((e) => (e.kind === 'clause' ? e.patterns.map((pattern) => shapeOfPattern(pattern)).filter(isTuple) : [])),
 );
 
 /** The top-level namespaces of libraries with known behaviours. Their `use` injects no project-specific clauses. */
-const plain = new Set(['Agent', 'Task', ...wordsFor([...knownBehaviours.keys()])]);
+const knownLibraryNamespaces = new Set(['Agent', 'Task', ...moduleSearchWords([...knownBehaviours.keys()])]);
 
 /** Whether clauses may come from a macro that is not known. */
 export function mayHaveHiddenClauses(module: ModuleDef | ModuleSummary, code?: Code): boolean {
   return module.uses.some(({ module: used }) => {
-    if (plain.has(used.replace(/\..*/, ''))) return false;
-    return !code?.moduleNamed(used) || code.gatherAt(used, namesHandleInfo).includes(true);
+    if (knownLibraryNamespaces.has(used.replace(/\..*/, ''))) return false;
+    return !code?.moduleNamed(used) || code.gatherAt(used, mentionsHandleInfo).includes(true);
   });
 }
 
-const namesHandleInfo = ({ text }: FileFacts) => [text.includes('handle_info')];
+const mentionsHandleInfo = ({ text }: FileFacts) => [text.includes('handle_info')];

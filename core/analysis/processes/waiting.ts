@@ -3,16 +3,16 @@
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSiteOf, placeOf, runsElsewhere, runsIn, stepAt } from '../calls/call-graph';
-import { everyWay, inProject } from '../solver/ways';
+import { type CallSite, callSiteOf, placeOf, runsArgumentAs, runsInOtherProcess, stepAt } from '../calls/call-graph';
+import { everyCallPath, projectCallers } from '../solver/call-paths';
 import { type Code, onceForSummary } from '../summaries/project-code';
 import type { Step } from '../summaries/summary';
 import { isRunByHand } from './entry-points';
 
-const bounds = onceForSummary<CallSite | undefined>();
+const waitLimitMemo = onceForSummary<CallSite | undefined>();
 
 /** Returns why nobody waits forever for the call, or undefined unless every call path has such a reason. */
-export function boundOf(code: Code, file: FileFacts, call: Call): (Place & { readonly message: string }) | undefined {
+export function waitLimitOf(code: Code, file: FileFacts, call: Call): (Place & { readonly message: string }) | undefined {
   const start = callSiteOf(file, call);
   if (!start) return undefined;
   const stopAt = (site: CallSite): boolean | undefined => {
@@ -22,8 +22,8 @@ export function boundOf(code: Code, file: FileFacts, call: Call): (Place & { rea
     return reasonAt(code, site) !== undefined || (mayStay || isInOwnTask(code, site) ? false : undefined);
   };
   const { clause, under } = stepAt(start);
-  const above = () => everyWay(start, { ...inProject(code), stopAt, limits: { hops: 3 } }).found;
-  const found = stopAt(start) ? start : bounds(code, start.function, `${clause} ${under}`, above);
+  const above = () => everyCallPath(start, { ...projectCallers(code), stopAt, limits: { hops: 3 } }).found;
+  const found = stopAt(start) ? start : waitLimitMemo(code, start.function, `${clause} ${under}`, above);
   const message = found && reasonAt(code, found);
   return found && message !== undefined ? { message, ...placeOf(found) } : undefined;
 }
@@ -40,7 +40,7 @@ function reasonAt(code: Code, site: CallSite): string | undefined {
 
 /** Whether the call runs in a spawned process, also through a project function that spawns its argument. */
 const isInOwnTask = (code: Code, site: CallSite): boolean =>
-  runsElsewhere(stepAt(site)) || stepAt(site).under.some((name) => runsIn(code, name, 'another process'));
+  runsInOtherProcess(stepAt(site)) || stepAt(site).under.some((name) => runsArgumentAs(code, name, 'another process'));
 
 const awaitsForever = ({ calls, args }: Step): boolean =>
   /^Task\.(?:await|yield|(?:Supervisor\.)?async_stream)/.test(calls) &&

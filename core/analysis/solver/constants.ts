@@ -2,11 +2,11 @@
 
 import { type FileFacts, type FunctionDef, isProcess, moduleOf, textOf } from '../../elixir/facts';
 import { children, type Expr, isAtom } from '../../elixir/ir';
-import { step } from '../../elixir/step-budget';
+import { countSteps } from '../../elixir/step-budget';
 import { fieldWritesIn } from '../summaries/field-writes';
 import { defaultsOf } from '../summaries/wrappers';
 import { bindingOf } from '../values/bindings';
-import { argumentsPassedTo, capturesOf, definitionsOf, everyCallSeen, localCallsOf } from '../values/data-flow';
+import { areAllCallsKnown, argumentsPassedTo, capturesOf, definitionsOf, localCallsOf } from '../values/data-flow';
 
 /** Whether code in another file may pass any of the function's optional arguments. */
 export type IsPassedElsewhere = (def: FunctionDef) => boolean;
@@ -22,7 +22,7 @@ export function unpassedDefault(file: FileFacts, def: FunctionDef, index: number
 
 /** Returns the literal that `e` always equals, or undefined if the value can vary or is only known at run time. */
 export function constantBehind(file: FileFacts, e: Expr, elsewhere: IsPassedElsewhere, hops = 4): Expr | undefined {
-  step();
+  countSteps();
   if (isLiteral(e)) return e;
   const source = bindingOf(file, e)?.source;
   const isParameter = source?.from === 'parameter' && source.path.length === 0;
@@ -52,7 +52,7 @@ function onlyValueOfField(file: FileFacts, e: Expr): Expr | undefined {
 
 /** Returns the key path from a server's state to `e`: empty for the state itself, undefined if `e` is not part of the state. */
 function statePathOf(file: FileFacts, e: Expr, hops: number): readonly string[] | undefined {
-  step();
+  countSteps();
   const below = (whole: Expr | undefined, keys: readonly (string | undefined)[], left = hops) => {
     const path = whole && keys.every((key) => key !== undefined) ? statePathOf(file, whole, left) : undefined;
     return path && [...path, ...(keys as readonly string[])];
@@ -69,7 +69,7 @@ function statePathOf(file: FileFacts, e: Expr, hops: number): readonly string[] 
   const { def } = source.clause;
   const isCallback = def.callback ? isProcess(def.module) : /^(?:init|handle_(?:call|cast|info|continue))$/.test(def.name);
   if (isCallback) return source.index === def.arity - 1 && !keys.includes(undefined) ? (keys as string[]) : undefined;
-  const passed = hops > 0 && everyCallSeen(file, def) ? argumentsPassedTo(file, def, source.index).slice(0, 8) : [];
+  const passed = hops > 0 && areAllCallsKnown(file, def) ? argumentsPassedTo(file, def, source.index).slice(0, 8) : [];
   const paths = passed.map((argument) => below(argument, keys, hops - 1));
   return paths.every((path) => path?.join() === paths[0]?.join()) ? paths[0] : undefined;
 }

@@ -4,16 +4,16 @@
  */
 
 import { callsAt, callsTo, type FileFacts, findFunction, findModule, fullNameOf, functionClauseOf } from '../../elixir/facts';
-import { step } from '../../elixir/step-budget';
+import { countSteps } from '../../elixir/step-budget';
 import { splitName } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
 import type { Code } from '../summaries/project-code';
 import { parametersAt } from '../values/flow/backward';
-import { type Onward, traceForward, type Use } from '../values/flow/forward';
-import { each, type Selectors } from '../values/flow/parts';
-import { findNamed } from './flow';
+import { type ForwardFlow, traceForward, type Use } from '../values/flow/forward';
+import { type Selectors, withPath } from '../values/flow/parts';
+import { parameterizedFind } from './flow';
 
-export interface Reach<Found> {
+export interface ForwardFlowResult<Found> {
   /** The results of `to`, nearest first. */
   readonly sinks: readonly Found[];
   /** Whether the value also reaches code that is not followed, so there may be more sinks. */
@@ -24,7 +24,7 @@ export interface Reach<Found> {
  * Where a trace starts in one file. `call`: the result of the call whose name begins at `start`. `result`: the results of all calls of a
  * function. `parameter`: a function's parameter.
  */
-type Question = { readonly path: Selectors; readonly isEntered: boolean } & (
+type TraceQuery = { readonly path: Selectors; readonly isEntered: boolean } & (
   | { readonly kind: 'call'; readonly start: number }
   | { readonly kind: 'result'; readonly name: string }
   | {
@@ -37,45 +37,45 @@ type Question = { readonly path: Selectors; readonly isEntered: boolean } & (
     }
 );
 
-interface Leg<Found> {
+interface FileSegment<Found> {
   readonly file: string;
   readonly sinks: readonly Found[];
   /** Where the trace continues in other files. Undefined marks a use that cannot be followed. */
-  readonly next: readonly (Question | undefined)[];
+  readonly next: readonly (TraceQuery | undefined)[];
 }
 
-const legLimit = 40;
+const maxSegments = 40;
 
 /**
  * Defines a tracer that follows the result of the call at a place, without entering the calls at `leftOut`. `name` is its cache key, so
  * define each once, at the top level.
  */
-export function defineOnward<Found>(
+export function defineForwardFlow<Found>(
   name: string,
-  flow: Onward<Found>,
-): (code: Code, call: Place, leftOut?: readonly Place[]) => Reach<Found> {
-  function legsIn(file: FileFacts, question: Question): readonly Leg<Found>[] {
-    const start = startOf(file, question);
+  flow: ForwardFlow<Found>,
+): (code: Code, call: Place, leftOut?: readonly Place[]) => ForwardFlowResult<Found> {
+  function legsIn(file: FileFacts, question: TraceQuery): readonly FileSegment<Found>[] {
+    const start = startExprsOf(file, question);
     if (start.length === 0) return [];
-    const { sinks, open, isCut } = traceForward(file, flow, each(start, question.path), question.isEntered ? [undefined] : []);
-    const next = [...open.map((use) => questionAfter(file, use)), ...(isCut ? [undefined] : [])];
+    const { sinks, open, isCut } = traceForward(file, flow, withPath(start, question.path), question.isEntered ? [undefined] : []);
+    const next = [...open.map((use) => nextQueryFor(file, use)), ...(isCut ? [undefined] : [])];
     return [{ file: file.path, sinks: sinks.map(({ found }) => found), next }];
   }
 
   return (code, call, leftOut = []) => {
-    const work: [string, Question | undefined][] = [[call.path, { kind: 'call', start: call.range.start, path: [], isEntered: false }]];
+    const work: [string, TraceQuery | undefined][] = [[call.path, { kind: 'call', start: call.range.start, path: [], isEntered: false }]];
     const [sinks, asked]: [Found[], Set<string>] = [[], new Set()];
     let isOpen = false;
-    const findFor = (question: Question) => findNamed(name, question, legsIn);
+    const findFor = (question: TraceQuery) => parameterizedFind(name, question, legsIn);
     for (const [file, question] of work) {
-      step();
+      countSteps();
       const key = JSON.stringify([file, question]);
       if (
         asked.has(key) ||
         (question?.kind === 'parameter' && leftOut.some(({ path, range }) => path === file && range.start === question.start))
       )
         continue;
-      if (!question || asked.add(key).size > legLimit) {
+      if (!question || asked.add(key).size > maxSegments) {
         isOpen = true;
         continue;
       }
@@ -91,7 +91,7 @@ export function defineOnward<Found>(
         work.push([file, { kind: 'call', start: question.start, path: [], isEntered: question.isEntered }]);
       }
       isOpen ||= legs.length === 0 && question.kind !== 'result';
-      for (const leg of legs as readonly Leg<Found>[]) {
+      for (const leg of legs as readonly FileSegment<Found>[]) {
         sinks.push(...leg.sinks);
         for (const next of leg.next) work.push([leg.file, next]);
       }
@@ -100,7 +100,7 @@ export function defineOnward<Found>(
   };
 }
 
-function startOf(file: FileFacts, question: Question) {
+function startExprsOf(file: FileFacts, question: TraceQuery) {
   if (question.kind === 'result') return callsTo(file, [question.name]);
   if (question.kind === 'call') return callsAt(file, question.start);
   const { module, name } = splitName(question.name);
@@ -109,7 +109,7 @@ function startOf(file: FileFacts, question: Question) {
   return def ? parametersAt(def, question.index, question.arity) : [];
 }
 
-function questionAfter(file: FileFacts, { kind, by, e, path, calls }: Use): Question | undefined {
+function nextQueryFor(file: FileFacts, { kind, by, e, path, calls }: Use): TraceQuery | undefined {
   const def = functionClauseOf(file, by)?.def;
   if (kind === 'returned') return def && { kind: 'result', name: fullNameOf(def), path, isEntered: false };
   if (by.kind !== 'call' || by.receiver) return undefined;

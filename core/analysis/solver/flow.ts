@@ -4,7 +4,7 @@
  *
  * ```
  * const shrinking = defineFlow('shrinking nodes', {
- *   from: (_file, e) => e.kind === 'call' && doesAny(e, 'lists nodes') && calledName(e),
+ *   from: (_file, e) => e.kind === 'call' && hasAnyEffect(e, 'lists nodes') && calledName(e),
  *   through: (_file, e) => (e.kind === 'call' && e.name === 'length' ? withPath(e.args, []) : undefined),
  *   stopAt: (_file, e) => calledName(e) === 'Application.get_env',
  * });
@@ -17,14 +17,14 @@
 
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { step } from '../../elixir/step-budget';
+import { countSteps } from '../../elixir/step-budget';
 import type { Place } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import type { Code, Find } from '../summaries/project-code';
-import { type End, type Flow, type Frame, type Port, partsAt, traceBack, type Visit } from '../values/flow/backward';
-import { each, type Part, type Selectors } from '../values/flow/parts';
+import { type Flow, type Frame, type Port, partsAt, type TraceEnd, traceBack, type Visit } from '../values/flow/backward';
+import { type Part, type Selectors, withPath } from '../values/flow/parts';
 
-export interface Source<Found> {
+export interface FlowSource<Found> {
   readonly found: Found;
   readonly at: Place;
   /** The source expression; undefined if it is in another file than the traced value. */
@@ -35,42 +35,42 @@ export interface Source<Found> {
   readonly path: readonly Place[];
 }
 
-export interface Answer<Found> {
+export interface FlowResult<Found> {
   /** `yes`: at least one source was found. `no`: every trace ends in a literal or a barrier. */
   readonly verdict: 'yes' | 'no' | 'unknown';
   /** Sorted nearest first. */
-  readonly sources: readonly Source<Found>[];
+  readonly sources: readonly FlowSource<Found>[];
   /** How the traces without a source ended. Empty if the value comes only from sources. */
-  readonly ends: ReadonlySet<End['kind']>;
+  readonly ends: ReadonlySet<TraceEnd['kind']>;
   /** Whether the search across files reached a limit, so there may be more sources. */
   readonly isPartial: boolean;
 }
 
 export interface ProjectFlow<Found> {
   /** Traces the part `path` of `e`; without `code`, within the file. `from` replaces the flow's sources in this file, and may be a closure. */
-  into(file: FileFacts, e: Expr, code?: Code, path?: Selectors, from?: Flow<Found>['from']): Answer<Found>;
+  into(file: FileFacts, e: Expr, code?: Code, path?: Selectors, from?: Flow<Found>['from']): FlowResult<Found>;
   /** Like `into`, for an expression in any file, given by an id that a `find` returned. Returns only the sources. */
-  at(code: Code, file: string, id: number, path?: Selectors): readonly Omit<Source<Found>, 'expr' | 'exit'>[];
+  at(code: Code, file: string, id: number, path?: Selectors): readonly Omit<FlowSource<Found>, 'expr' | 'exit'>[];
 }
 
 /** Where a trace starts in one file: at a port, at an argument of one of its calls, or at an expression. */
-type Question = readonly [Port | Resumed | { readonly kind: 'expression'; readonly id: number }, Selectors];
-type Resumed = { readonly kind: 'resumed'; readonly call: number; readonly index: number; readonly frames: readonly Frame[] };
+type TraceQuery = readonly [Port | CallerArgumentQuery | { readonly kind: 'expression'; readonly id: number }, Selectors];
+type CallerArgumentQuery = { readonly kind: 'resumed'; readonly call: number; readonly index: number; readonly frames: readonly Frame[] };
 
-interface Reached {
+interface ReachedExpr {
   readonly id: number;
   readonly path: readonly Place[];
 }
 
 /** The part of a trace that lies in one file. */
-interface Leg<Found> {
+interface FileSegment<Found> {
   readonly file: string;
-  readonly sources: readonly (Reached & { readonly found: Found })[];
-  readonly ends: readonly (Reached & Omit<End, 'at'> & { readonly frames: readonly Frame[] })[];
+  readonly sources: readonly (ReachedExpr & { readonly found: Found })[];
+  readonly ends: readonly (ReachedExpr & Omit<TraceEnd, 'at'> & { readonly frames: readonly Frame[] })[];
 }
 
-interface Way<Found> {
-  readonly leg: Leg<Found>;
+interface PendingSegment<Found> {
+  readonly leg: FileSegment<Found>;
   readonly before: readonly Place[];
   readonly exit: Expr | undefined;
   /** The calls in other files that were entered, innermost last. */
@@ -78,10 +78,10 @@ interface Way<Found> {
 }
 
 /** Limits on one trace: the number of file segments, and the depth of calls into other files. */
-const legLimit = 40;
+const maxSegments = 40;
 const callLimit = 3;
 
-interface Linking<Found> {
+interface CrossFileOptions<Found> {
   /** Whether to parse and enter a function of another file to trace `path` of its result. By default, all are entered. */
   enters?(code: Code, name: string, path: Selectors): boolean;
   /** Tells apart the sources at one expression. By default only the first is kept. */
@@ -89,46 +89,49 @@ interface Linking<Found> {
 }
 
 /** Defines a backward flow. `name` is its cache key, so define each once, at the top level. */
-export function defineFlow<Found>(name: string, flow: Flow<Found> & Linking<Found>): ProjectFlow<Found> {
-  function legsIn(file: FileFacts, [port, path]: Question, local = flow): readonly Leg<Found>[] {
-    if (port.kind === 'expression') return [legOf(file, flow, each([file.byId[port.id]], path), [])];
+export function defineFlow<Found>(name: string, flow: Flow<Found> & CrossFileOptions<Found>): ProjectFlow<Found> {
+  function legsIn(file: FileFacts, [port, path]: TraceQuery, local = flow): readonly FileSegment<Found>[] {
+    if (port.kind === 'expression') return [traceSegment(file, flow, withPath([file.byId[port.id]], path), [])];
     const call = port.kind === 'resumed' ? file.byId[port.call] : undefined;
     const [parts, frames] =
       port.kind === 'resumed'
-        ? [each([call?.kind === 'call' ? call.args[port.index] : undefined], path), port.frames]
+        ? [withPath([call?.kind === 'call' ? call.args[port.index] : undefined], path), port.frames]
         : partsAt(file, port, path, flow);
-    return parts.length > 0 ? [legOf(file, local, parts, frames)] : [];
+    return parts.length > 0 ? [traceSegment(file, local, parts, frames)] : [];
   }
 
-  function into(file: FileFacts, e: Expr, code?: Code, path: Selectors = [], from?: Flow<Found>['from']): Answer<Found> {
+  function into(file: FileFacts, e: Expr, code?: Code, path: Selectors = [], from?: Flow<Found>['from']): FlowResult<Found> {
     const local = from ? { ...flow, from } : flow;
-    const { sources, ...answer } = follow([legOf(file, local, [[e, path]], [])], code, file, local);
+    const { sources, ...answer } = follow([traceSegment(file, local, [[e, path]], [])], code, file, local);
     return { ...answer, sources: sources.map((source) => ({ ...source, exit: source.exit ?? e })) };
   }
 
   function at(code: Code, file: string, id: number, path: Selectors = []) {
-    return follow(code.gatherIn(file, findNamed<Question>(name, [{ kind: 'expression', id }, path], legsIn)) as Leg<Found>[], code).sources;
+    return follow(
+      code.gatherIn(file, parameterizedFind<TraceQuery>(name, [{ kind: 'expression', id }, path], legsIn)) as FileSegment<Found>[],
+      code,
+    ).sources;
   }
 
-  function follow(first: readonly Leg<Found>[], code: Code | undefined, file?: FileFacts, local = flow) {
-    const ways = first.map((leg): Way<Found> => ({ leg, before: [], exit: undefined, callers: [] }));
+  function follow(first: readonly FileSegment<Found>[], code: Code | undefined, file?: FileFacts, local = flow) {
+    const ways = first.map((leg): PendingSegment<Found> => ({ leg, before: [], exit: undefined, callers: [] }));
     const [sources, ends, asked] = [
-      new Map<string, Omit<Source<Found>, 'exit'> & Pick<Way<Found>, 'exit'>>(),
-      new Set<End['kind']>(),
+      new Map<string, Omit<FlowSource<Found>, 'exit'> & Pick<PendingSegment<Found>, 'exit'>>(),
+      new Set<TraceEnd['kind']>(),
       new Set<string>(),
     ];
     let isPartial = false;
     for (const { leg, before, exit, callers } of ways) {
-      const exprOf = ({ id }: Reached) => (leg.file === file?.path ? file.byId[id] : undefined);
+      const exprOf = ({ id }: ReachedExpr) => (leg.file === file?.path ? file.byId[id] : undefined);
       for (const source of leg.sources) {
         const [expr, key, path] = [exprOf(source), `${leg.file} ${source.id} ${flow.keyOf?.(source.found)}`, [...before, ...source.path]];
         if (!sources.has(key)) sources.set(key, { found: source.found, at: path.at(-1) as Place, expr, exit: exit ?? expr, path });
       }
       for (const end of leg.ends) {
-        step();
+        countSteps();
         const [port, path = []] = end.port ?? [];
         if (code && port?.kind === 'result' && flow.enters?.(code, `${port.module}.${port.name}`, path) === false) continue;
-        const isCut = ways.length > legLimit || (port?.kind === 'result' && callers.length >= Math.max(callLimit, flow.frames ?? 0));
+        const isCut = ways.length > maxSegments || (port?.kind === 'result' && callers.length >= Math.max(callLimit, flow.frames ?? 0));
         isPartial ||= isCut && port !== undefined;
         if (!port || !code || isCut || flow.crosses?.includes(port.kind) === false) {
           if (!end.isSupplied || isCut) ends.add(end.kind);
@@ -139,14 +142,14 @@ export function defineFlow<Found>(name: string, flow: Flow<Found> & Linking<Foun
         const next = port.kind === 'result' ? [...callers, entered] : caller ? callers.slice(0, -1) : [];
         const resumed = caller &&
           port.kind === 'caller' && { kind: 'resumed' as const, call: caller.call, index: port.index, frames: caller.frames };
-        const question: Question = [resumed || port, path];
+        const question: TraceQuery = [resumed || port, path];
         const key = JSON.stringify([question, caller?.file, next]);
         if (asked.has(key)) continue;
         asked.add(key);
         const own = file && (caller ? caller.file === file.path : leg.file !== file.path) ? legsIn(file, question, local) : [];
-        const find = findNamed(name, question, legsIn);
+        const find = parameterizedFind(name, question, legsIn);
         const others = !caller ? gatherFor(code, port, find) : caller.file === file?.path ? [] : code.gatherIn(caller.file, find);
-        const legs = [...own, ...(others as Leg<Found>[]).filter((other) => other.file !== leg.file && other.file !== file?.path)];
+        const legs = [...own, ...(others as FileSegment<Found>[]).filter((other) => other.file !== leg.file && other.file !== file?.path)];
         if (legs.length === 0 && !end.isSupplied) ends.add(end.kind);
         for (const leg of legs) ways.push({ leg, before: [...before, ...end.path], exit: exit ?? exprOf(end), callers: next });
       }
@@ -158,26 +161,27 @@ export function defineFlow<Found>(name: string, flow: Flow<Found> & Linking<Foun
   return { into, at };
 }
 
-const finds = new Map<string, Find<unknown>>();
+const findsByKey = new Map<string, Find<unknown>>();
 /** Bounds `findsByKey`: queries contain offsets, so every keystroke in the editor adds new ones. */
 const findLimit = 10_000;
 
 /**
  * Creates a `Find` that takes a parameter. The cache identifies a `Find` by its `toString()`, so that is overridden to include `question`.
  */
-export function findNamed<Asked>(
+export function parameterizedFind<Asked>(
   name: string,
   question: Asked,
   answer: (file: FileFacts, question: Asked) => readonly unknown[],
 ): Find<unknown> {
   const key = `flow ${name} ${JSON.stringify(question)}`;
-  const find = finds.get(key) ?? (Object.assign((file: FileFacts) => answer(file, question), { toString: () => key }) as Find<unknown>);
-  if (finds.size > findLimit) finds.clear();
-  finds.set(key, find);
+  const find =
+    findsByKey.get(key) ?? (Object.assign((file: FileFacts) => answer(file, question), { toString: () => key }) as Find<unknown>);
+  if (findsByKey.size > findLimit) findsByKey.clear();
+  findsByKey.set(key, find);
   return find;
 }
 
-function legOf<Found>(file: FileFacts, flow: Flow<Found>, parts: readonly Part[], frames: readonly Frame[]): Leg<Found> {
+function traceSegment<Found>(file: FileFacts, flow: Flow<Found>, parts: readonly Part[], frames: readonly Frame[]): FileSegment<Found> {
   const { sources, ends } = traceBack(file, flow, parts, frames);
   return {
     file: file.path,

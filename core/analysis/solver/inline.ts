@@ -2,31 +2,31 @@
 
 import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
 import { type Call, children, descendants, type Expr, onlyClauseOf } from '../../elixir/ir';
-import { type Emit, withParts } from '../../elixir/rewrite';
-import { step } from '../../elixir/step-budget';
+import { type Emit, mapChildren } from '../../elixir/rewrite';
+import { countSteps } from '../../elixir/step-budget';
 import { splitName } from '../../libraries/functions';
 import { type Range, shiftedBy } from '../../text/positions';
 import type { Wrapper } from '../summaries/wrappers';
-import { type ChainOf, namesSelf } from './chains';
+import { type ChainResolver, isSelfOrNodeCall } from './chains';
 
-interface Scope {
+interface InlineContext {
   /** The call that is being replaced. */
   readonly at: Call;
   readonly emit: Emit;
   /** The variable names of the calling function, which the wrapper's variables must not shadow. */
   readonly taken: Set<string>;
-  readonly chainOf: ChainOf;
+  readonly chainOf: ChainResolver;
   /** The offset of a wrapper's body, if the wrapper is in this file. */
   bodyStartOf(wrapper: Wrapper): number | undefined;
 }
 
 /** Returns the wrapper's body with `args` substituted. The new expressions get the source range of the call. */
-export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): Expr {
+export function inline(wrapper: Wrapper, args: readonly Expr[], scope: InlineContext): Expr {
   const { at, emit, taken, chainOf } = scope;
   const names = new Map<string, string>();
   const given = new Map<string, Expr>();
   const placed = new Set<Expr>();
-  const duplicate = (e: Expr): Expr => emit(withParts(e, duplicate));
+  const duplicate = (e: Expr): Expr => emit(mapChildren(e, duplicate));
   // Still undefined while patterns and default values are copied, so they get no `origin`.
   let bodyStart: number | undefined;
   const mapped = (shown: Range, { text, origin }: Range): Range => ({
@@ -35,12 +35,12 @@ export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): E
     ...(origin && bodyStart !== undefined && { origin: shiftedBy(origin, bodyStart) }),
   });
   function place(e: Expr): Expr {
-    step();
+    countSteps();
     const argument = e.kind === 'variable' ? given.get(e.name) : undefined;
     if (argument && placed.has(argument)) return duplicate(argument);
     if (argument && placed.add(argument))
       return Object.assign(argument, { range: { ...argument.range, usedAt: mapped(at.range, e.range).origin } });
-    const copy = withParts(e, place);
+    const copy = mapChildren(e, place);
     const range = mapped(children(e).length > 0 || e.kind === 'call' ? at.range : at.callee, e.range);
     Object.assign(copy, { range });
     if (copy.kind === 'variable' && !copy.name.startsWith('_')) {
@@ -55,7 +55,7 @@ export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): E
     if (copy.kind !== 'call') return applied?.body ?? emit(copy);
     Object.assign(copy, { callee: mapped(at.callee, copy.callee), piped: false, writtenIn: splitName(wrapper.name).module });
     const chain = chainOf(copy);
-    if (chain && !namesSelf(chain)) Object.assign(copy, { replaces: at.replaces ?? at });
+    if (chain && !isSelfOrNodeCall(chain)) Object.assign(copy, { replaces: at.replaces ?? at });
     const inner = chain?.path[0];
     return inner ? inline(inner, copy.args, { ...scope, at: copy }) : emit(copy);
   }
@@ -64,7 +64,8 @@ export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): E
   const values = wrapper.parameters.map(({ fallback }) => (fallback && optional-- <= 0 ? place(fallback) : (args[next++] as Expr)));
   const statements = wrapper.parameters.flatMap(({ pattern }, index) => {
     const value = values[index] as Expr;
-    if (pattern.kind === 'variable' && canMove(value, pattern.name, wrapper.body) && given.set(pattern.name, value)) return [];
+    if (pattern.kind === 'variable' && canSubstituteArgument(value, pattern.name, wrapper.body) && given.set(pattern.name, value))
+      return [];
     return emit<Expr>({ kind: 'match', value, pattern: place(pattern), range: at.range, id: 0 });
   });
   bodyStart = scope.bodyStartOf(wrapper);
@@ -73,7 +74,7 @@ export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): E
 }
 
 /** An argument can replace its parameter if it has no calls, or is used once and outside any closure or clause. */
-export function canMove(argument: Expr, name: string, body: Expr): boolean {
+export function canSubstituteArgument(argument: Expr, name: string, body: Expr): boolean {
   const isUse = (e: Expr): boolean => e.kind === 'variable' && e.name === name;
   const parts = [...descendants(body)];
   const patterns = parts.flatMap((e) => (e.kind === 'match' || e.kind === 'arrow' ? e.pattern : e.kind === 'clause' ? e.patterns : []));
@@ -85,11 +86,11 @@ export function canMove(argument: Expr, name: string, body: Expr): boolean {
 }
 
 /** The inlined copies of an expression in a wrapper, or else the expression itself. */
-export function copiesOf(file: FileFacts, e: Expr): readonly Expr[] {
-  const copies = byOrigin(file)
+export function inlinedCopiesOf(file: FileFacts, e: Expr): readonly Expr[] {
+  const copies = exprsByOrigin(file)
     .get(e.range.start)
     ?.filter(({ kind, range }) => kind === e.kind && range.origin?.end === e.range.end);
   return copies?.length ? copies : [e];
 }
 
-const byOrigin = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => range.origin?.start));
+const exprsByOrigin = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => range.origin?.start));

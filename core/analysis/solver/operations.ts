@@ -16,8 +16,8 @@ import {
   onceFor,
 } from '../../elixir/facts';
 import { type Call, children, descendants, type Expr, statementsOf } from '../../elixir/ir';
-import { rewritten, withParts } from '../../elixir/rewrite';
-import { apart, OutOfSteps } from '../../elixir/step-budget';
+import { mapChildren, rewriteFacts } from '../../elixir/rewrite';
+import { OutOfSteps, withSeparateBudget } from '../../elixir/step-budget';
 import { once } from '../../incremental/reads';
 import { splitName } from '../../libraries/functions';
 import { isOperation } from '../../libraries/operations';
@@ -25,13 +25,13 @@ import { type Range, shiftedBy } from '../../text/positions';
 import { callersOfFunction, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
 import { asRewriteOf } from '../summaries/summary-reads';
-import { defaultsOf, detached, onlyForwards, type Wrapper, wrapperOf } from '../summaries/wrappers';
-import { everyCallSeen, localCallsOf } from '../values/data-flow';
-import { type Chain, chainsIn } from './chains';
+import { defaultsOf, detachedCopyOf, onlyForwards, type Wrapper, wrapperOf } from '../summaries/wrappers';
+import { areAllCallsKnown, localCallsOf } from '../values/data-flow';
+import { chainResolverFor, type WrapperChain } from './chains';
 import { constantBehind, type IsPassedElsewhere, unpassedDefault } from './constants';
 import { inline } from './inline';
 
-export interface Operations {
+export interface InlinedFile {
   /** Returns the rewritten IR, built lazily. Returns the original file if nothing was replaced. */
   file(): FileFacts;
   readonly expansions: readonly Expansion[];
@@ -42,23 +42,23 @@ export interface Operations {
 }
 
 /** A wrapper call in the source that was inlined. */
-export interface Expansion extends Chain {
+export interface Expansion extends WrapperChain {
   readonly call: Call;
 }
 
-export function operationsIn(file: FileFacts, code: Code | undefined): Operations {
+export function inlineWrappersIn(file: FileFacts, code: Code | undefined): InlinedFile {
   try {
-    return apart(() => expand(file, code));
+    return withSeparateBudget(() => buildInlinedFile(file, code));
   } catch (error) {
-    if (error instanceof OutOfSteps) return unchanged(file);
+    if (error instanceof OutOfSteps) return withoutInlining(file);
     throw error;
   }
 }
 
-const unchanged = (file: FileFacts): Operations => ({ file: () => file, expansions: [], substitutions: [], opaque: [] });
+const withoutInlining = (file: FileFacts): InlinedFile => ({ file: () => file, expansions: [], substitutions: [], opaque: [] });
 
-function expand(file: FileFacts, code: Code | undefined): Operations {
-  const chainOf = chainsIn(file, code);
+function buildInlinedFile(file: FileFacts, code: Code | undefined): InlinedFile {
+  const chainOf = chainResolverFor(file, code);
   const elsewhere: IsPassedElsewhere = onceFor((def: FunctionDef) => {
     if (!code) return false;
     const own = code.functionsNamed(fullNameOf(def)).filter(({ arity }) => arity === def.arity);
@@ -95,13 +95,13 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
     opaque.push(only.clause.range);
     defaults.set(only.clause, held);
   }
-  if (expanded.size + constants.size + defaults.size === 0) return unchanged(file);
+  if (expanded.size + constants.size + defaults.size === 0) return withoutInlining(file);
 
   // Hide the operations inside a private, forwarding-only wrapper once all its calls are inlined. Otherwise rules would see one extra
   // operation, with unknown arguments.
   const spent = new Set(
     functionsIn(file).flatMap((def) => {
-      const calls = everyCallSeen(file, def) ? localCallsOf(file, def) : [];
+      const calls = areAllCallsKnown(file, def) ? localCallsOf(file, def) : [];
       const isSpent = calls.length > 0 && calls.every((call) => expanded.has(call)) && onlyForwards(wrapperOf(def, file));
       const own = isSpent ? def.clauses.flatMap((clause) => exprsIn(file, clause)) : [];
       return own.some((e) => constants.has(e)) ? [] : own.filter((e) => e.kind === 'call' && (isOperation(e) || expanded.has(e)));
@@ -115,7 +115,7 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
     return (module && findFunction(module, splitName(name).name, parameters.length))?.clauses[0]?.clause;
   };
   const bodyStartOf = (wrapper: Wrapper) => clauseOf(wrapper)?.body.range.start;
-  const replace: Parameters<typeof rewritten>[1] = (written, copy, emit, copyOf) => {
+  const replace: Parameters<typeof rewriteFacts>[1] = (written, copy, emit, copyOf) => {
     if (spent.has(written)) return emit({ kind: 'unknown', children: children(copy), range: copy.range, id: 0 });
     const wrapper = expanded.get(written)?.path[0];
     const owner = wrapper && functionClauseOf(file, written);
@@ -126,8 +126,8 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
         text,
         origin: origin && shiftedBy(origin, constant.range.start),
       });
-      const place = (e: Expr): Expr => emit(Object.assign(withParts(e, place), { range: mapped(e.range) }));
-      return Object.assign(place(detached(file, constant)), { range: { ...written.range, origin: constant.range } });
+      const place = (e: Expr): Expr => emit(Object.assign(mapChildren(e, place), { range: mapped(e.range) }));
+      return Object.assign(place(detachedCopyOf(file, constant)), { range: { ...written.range, origin: constant.range } });
     }
     if (wrapper && owner && copy.kind === 'call')
       return inline(wrapper, copy.args, { at: copy, emit, taken: new Set(namesIn(owner)), chainOf, bodyStartOf });
@@ -151,7 +151,7 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
   const copy = once(() =>
     asRewriteOf(
       file,
-      rewritten(file, replace),
+      rewriteFacts(file, replace),
       clauses.map(({ def }) => def),
     ),
   );

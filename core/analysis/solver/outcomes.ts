@@ -8,17 +8,17 @@ import { usesOfPattern } from '../values/bindings';
 import { clausesCalledBy } from '../values/data-flow';
 import { clauseMatches, isTuple, type Shape, shapeOfPattern, variablesOf } from '../values/pattern-matching';
 import { type Branch, useOf } from '../values/result-branches';
-import { findNamed } from './flow';
+import { parameterizedFind } from './flow';
 
 /** The result to follow. `tag` is the atom that identifies it; variables and tuples are followed while they contain that atom. */
-export interface Result {
+export interface TrackedResult {
   readonly shape: Shape;
   readonly tag?: string;
 }
 
-export const badrpc: Result = { shape: ['badrpc', undefined], tag: 'badrpc' };
-export const timedOut: Result = { shape: ['timeout', undefined], tag: 'timeout' };
-export const alreadyStarted: Result = { shape: ['error', ['already_started', undefined]], tag: 'already_started' };
+export const badrpcResult: TrackedResult = { shape: ['badrpc', undefined], tag: 'badrpc' };
+export const timeoutResult: TrackedResult = { shape: ['timeout', undefined], tag: 'timeout' };
+export const alreadyStartedResult: TrackedResult = { shape: ['error', ['already_started', undefined]], tag: 'already_started' };
 
 /**
  * A use of the result: `by` receives a value of this `shape` from `at`.
@@ -37,10 +37,11 @@ export interface Outcome {
 }
 
 const placeLimit = 100;
-const holds = (shape: Shape, tag: string): boolean => shape === tag || (isTuple(shape) && shape.some((item) => holds(item, tag)));
+const containsTag = (shape: Shape, tag: string): boolean =>
+  shape === tag || (isTuple(shape) && shape.some((item) => containsTag(item, tag)));
 
 /** Returns the outcomes in the function of `start`, and in the file's functions that it passes the result to, nearest first. */
-export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '' }: Result): readonly Outcome[] {
+export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '' }: TrackedResult): readonly Outcome[] {
   const [outcomes, notRun]: [Outcome[], Set<Expr>] = [[], new Set()];
   const places = new Map([[start, { at: start, shape: first, entered: [] as readonly Call[] }]]);
   for (const [e, { at, shape, entered }] of places) {
@@ -56,7 +57,7 @@ export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '
       const isNamed = [...descendants(pattern), ...(guard ? descendants(guard) : [])].some((part) => isAtom(part, tag));
       if (by.kind !== 'match' || pattern.kind !== 'variable') note(isNamed ? 'named' : 'taken', { pattern, guard, body });
       for (const [variable, part] of variablesOf(pattern, shape))
-        if (part === shape || holds(part, tag)) for (const use of usesOfPattern(file, variable)) go(use, part, calls);
+        if (part === shape || containsTag(part, tag)) for (const use of usesOfPattern(file, variable)) go(use, part, calls);
       return true;
     };
     // If a clause has a guard, or another parameter that may not match, later clauses may receive the value too.
@@ -98,9 +99,9 @@ export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '
 }
 
 /** An outcome as plain data, in the function `within`. */
-export type Fate = Place & Pick<Outcome, 'kind' | 'shape'> & { readonly within: string };
+export type LocatedOutcome = Place & Pick<Outcome, 'kind' | 'shape'> & { readonly within: string };
 
-function fatesAt(file: FileFacts, call: Expr, result: Result): readonly Fate[] {
+function locatedOutcomesAt(file: FileFacts, call: Expr, result: TrackedResult): readonly LocatedOutcome[] {
   const def = functionClauseOf(file, call)?.def;
   return outcomesOf(file, call, result).map(({ kind, shape, at, branch }) => {
     const { start, end } = (branch?.pattern ?? at).range;
@@ -108,15 +109,22 @@ function fatesAt(file: FileFacts, call: Expr, result: Result): readonly Fate[] {
   });
 }
 
-const fatesIn = (file: FileFacts, [call, result]: readonly [string | number, Result]) =>
-  (typeof call === 'string' ? callsTo(file, [call]) : callsAt(file, call)).flatMap((each) => fatesAt(file, each, result));
+const locatedOutcomesIn = (file: FileFacts, [call, result]: readonly [string | number, TrackedResult]) =>
+  (typeof call === 'string' ? callsTo(file, [call]) : callsAt(file, call)).flatMap((each) => locatedOutcomesAt(file, each, result));
 
 /** The outcomes of a call, or of all calls of `Module.function`, and those in the callers that the result is returned to. */
-export function fatesOf(code: Code, file: FileFacts, call: Expr | Place | string, result: Result, hops = 3): readonly Fate[] {
-  const find = findNamed('fates', [typeof call === 'string' ? call : call.range.start, result] as const, fatesIn);
-  const here = typeof call === 'string' ? fatesIn(file, [call, result]) : 'path' in call ? [] : fatesAt(file, call, result);
+export function outcomesAcrossFiles(
+  code: Code,
+  file: FileFacts,
+  call: Expr | Place | string,
+  result: TrackedResult,
+  hops = 3,
+): readonly LocatedOutcome[] {
+  const find = parameterizedFind('fates', [typeof call === 'string' ? call : call.range.start, result] as const, locatedOutcomesIn);
+  const here =
+    typeof call === 'string' ? locatedOutcomesIn(file, [call, result]) : 'path' in call ? [] : locatedOutcomesAt(file, call, result);
   const gathered = typeof call === 'string' ? code.gatherCalling(call, find) : 'path' in call ? code.gatherIn(call.path, find) : [];
-  const own = [...here, ...(gathered as readonly Fate[])];
+  const own = [...here, ...(gathered as readonly LocatedOutcome[])];
   const returned = new Map(own.flatMap(({ kind, within, shape }) => (kind === 'returned' && hops > 0 ? [[within, shape] as const] : [])));
-  return [...own, ...[...returned].flatMap(([name, shape]) => fatesOf(code, file, name, { ...result, shape }, hops - 1))];
+  return [...own, ...[...returned].flatMap(([name, shape]) => outcomesAcrossFiles(code, file, name, { ...result, shape }, hops - 1))];
 }

@@ -5,26 +5,26 @@
 
 import { type Memo, noteRead, type Read } from '../../incremental/reads';
 
-export interface Table<Key, Answer> {
+export interface MemoTable<Key, Answer> {
   get(key: Key): Memo<Answer> | undefined;
   set(key: Key, memo: Memo<Answer>): unknown;
 }
 
 /** One project state's access to the memo tables that survive consecutive edits to one file. */
-export interface Typing {
+export interface EditCache {
   /** The file that is edited; undefined after any other change. */
   readonly path: string | undefined;
   /**
    * Returns a table for `memoIn`. Tables of the same `kind` share results across edits, so a result may depend only on its key and the
    * project.
    */
-  table<Key, Answer>(kind: object | string): Table<Key, Answer>;
+  table<Key, Answer>(kind: object | string): MemoTable<Key, Answer>;
 }
 
-const fleeting: Read = [];
+const editedFileRead: Read = [];
 
 /** Marks the results being computed as dependent on the edited file, so they are not reused after the next edit. */
-export const noteFleeting = (): void => noteRead(fleeting);
+export const noteEditedFileRead = (): void => noteRead(editedFileRead);
 
 /** A sequence of project states that differ only in one file's text. `failed` holds the searches that this file does not match. */
 export interface EditRun<Search> {
@@ -36,14 +36,14 @@ export interface EditRun<Search> {
   readonly tables: Map<object | string, Map<unknown, Memo<unknown>>>;
 }
 
-export function editRun<Search>(path: string | undefined, now: number): EditRun<Search> {
+export function newEditRun<Search>(path: string | undefined, now: number): EditRun<Search> {
   return { path, first: now, last: now, failed: new Map(), tables: new Map() };
 }
 
-export function typingIn(run: EditRun<unknown>, now: number): Typing {
+export function editCacheFor(run: EditRun<unknown>, now: number): EditCache {
   return {
     path: run.path,
-    table<Key, Answer>(kind: object | string): Table<Key, Answer> {
+    table<Key, Answer>(kind: object | string): MemoTable<Key, Answer> {
       const own = new Map<Key, Memo<Answer>>();
       if (run.path === undefined) return own;
       const shared = (run.tables.get(kind) ?? new Map()) as Map<Key, Memo<Answer>>;

@@ -9,18 +9,18 @@ import { isNotebook } from '../../text/livebook';
  */
 export type Role = 'production' | 'setting' | 'script' | 'test';
 
-const isSetting = /(?:^|\/)(?:config|rel)\/|(?:^|\/)(?:mix|config|runtime|releases|prod|dev)\.exs$/;
+const settingPathPattern = /(?:^|\/)(?:config|rel)\/|(?:^|\/)(?:mix|config|runtime|releases|prod|dev)\.exs$/;
 
 /** A one-entry cache: every rule in turn asks for the role of the same file. */
-let last: { readonly path: string; readonly role: Role } | undefined;
+let lastLookup: { readonly path: string; readonly role: Role } | undefined;
 
 /** The role of a file; `path` is relative to the project or to a folder around it, with `/`. */
 export function roleOf(path: string): Role {
-  if (last?.path !== path) last = { path, role: read(path) };
-  return last.role;
+  if (lastLookup?.path !== path) lastLookup = { path, role: classifyPath(path) };
+  return lastLookup.role;
 }
 
-function read(path: string): Role {
+function classifyPath(path: string): Role {
   const folders = path.split('/');
   const file = folders.pop() ?? '';
   const lib = folders.indexOf('lib');
@@ -29,20 +29,20 @@ function read(path: string): Role {
     return 'test';
   // A notebook connects to nodes and runs its modules there, whichever folder it is kept in.
   if (isNotebook(file)) return 'production';
-  if (isSetting.test(path)) return 'setting';
+  if (settingPathPattern.test(path)) return 'setting';
   if (file.endsWith('.exs') || outside.some((folder) => /^(?:priv|scripts?)$/.test(folder))) return 'script';
   if (lib >= 0 && folders[lib + 1] === 'mix' && folders[lib + 2] === 'tasks') return 'script';
   return /^seeds?$/.test(folders.at(-1) ?? '') || /^seeds?\.ex$/.test(file) ? 'script' : 'production';
 }
 
-export function isBeside(path: string): boolean {
+export function isTestOrScript(path: string): boolean {
   const role = roleOf(path);
   return role === 'test' || role === 'script';
 }
 
-const fetchedOrBuilt: ReadonlySet<string> = new Set(['.git', 'deps', '_build', 'node_modules', '.elixir_ls']);
+const dependencyAndBuildFolders: ReadonlySet<string> = new Set(['.git', 'deps', '_build', 'node_modules', '.elixir_ls']);
 
 /** Whether the path is inside a dependency, build or tool directory, and so is not the user's code. */
 export function isFetchedOrBuilt(path: string): boolean {
-  return path.split('/').some((segment) => fetchedOrBuilt.has(segment));
+  return path.split('/').some((segment) => dependencyAndBuildFolders.has(segment));
 }

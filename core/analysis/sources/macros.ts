@@ -3,15 +3,15 @@
 import type { Extract } from '../../elixir/extract';
 import type { FileFacts, FunctionClause, ModuleDef } from '../../elixir/facts';
 import { statementsOf } from '../../elixir/ir';
-import type { Brought } from '../../elixir/scope';
+import type { UseExpansion } from '../../elixir/scope';
 
 export interface Macros {
   /** Whether the file defines `__using__`, or did in an earlier version. */
-  standIn(path: string): boolean;
+  definesMacro(path: string): boolean;
   /** Every `use` that `broughtBy` has been asked about. */
   uses(): readonly Use[];
   /** Returns the aliases, imports, behaviours and functions that a `use` injects. `which` is the atom in `use AppWeb, :controller`. */
-  broughtBy(module: string, which: string | undefined): Brought | undefined;
+  broughtBy(module: string, which: string | undefined): UseExpansion | undefined;
   /**
    * Applies `derive` to the quoted code, lowered as module `user` but located in the macro's file. Always pass the same `derive`: it is not
    * part of the memo key.
@@ -26,7 +26,7 @@ export interface Macros {
 
 export type Use = Parameters<Macros['broughtBy']>;
 
-export const hasMacro = (text: string): boolean => text.includes('defmacro __using__');
+export const hasUsingMacro = (text: string): boolean => text.includes('defmacro __using__');
 
 export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): Macros {
   let texts = given;
@@ -36,10 +36,10 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
 
   /** Lowers the macro's quoted code as module `user`. `depth` counts the nested `use`s that led here. */
   function expand(module: string, which: string | undefined, user: string, depth: number): FileFacts | undefined {
-    if (depth >= deepest) return undefined;
+    if (depth >= maxMacroDepth) return undefined;
     for (const path of [...texts.keys()].sort()) {
       const text = texts.get(path) ?? '';
-      if (!text.includes(`defmodule ${module} do`) || (which !== undefined && text.split('quote do').length > mostQuotes)) continue;
+      if (!text.includes(`defmodule ${module} do`) || (which !== undefined && text.split('quote do').length > maxQuotesPerFile)) continue;
       const quotes = quotesOf(plainFacts(path, text), module, which);
       if (quotes.size === 0) continue;
       const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtAt(use, depth + 1) });
@@ -49,17 +49,17 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
     return undefined;
   }
 
-  const byDepth = new Map<string, Brought | undefined>();
-  function broughtAt(use: Use, depth: number): Brought | undefined {
+  const byDepth = new Map<string, UseExpansion | undefined>();
+  function broughtAt(use: Use, depth: number): UseExpansion | undefined {
     const key = [depth, ...use].join(' ');
-    if (!byDepth.has(key)) byDepth.set(key, broughtIn(expand(...use, anyUser, depth), use));
+    if (!byDepth.has(key)) byDepth.set(key, injectedDefinitionsIn(expand(...use, placeholderUserModule, depth), use));
     return byDepth.get(key);
   }
 
-  const known = new Map<string, { readonly use: Use; readonly brought: Brought | undefined }>();
+  const known = new Map<string, { readonly use: Use; readonly brought: UseExpansion | undefined }>();
   const expansions = new Map<string, unknown>();
   const macros: Macros = {
-    standIn: (path) => texts.has(path),
+    definesMacro: (path) => texts.has(path),
     uses: () => [...known.values()].map(({ use }) => use),
     broughtBy(...use) {
       const key = use.join(' ');
@@ -73,9 +73,9 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
       return expansions.get(key) as ReturnType<typeof derive> | undefined;
     },
     with(changes) {
-      const changed = [...changes].filter(([path, text = '']) => (texts.has(path) ? !extract(path, text).broken : hasMacro(text)));
+      const changed = [...changes].filter(([path, text = '']) => (texts.has(path) ? !extract(path, text).broken : hasUsingMacro(text)));
       if (changed.length === 0) return macros;
-      const next = new Map([...texts, ...changed.map(([path, text = '']) => [path, hasMacro(text) ? text : ''] as const)]);
+      const next = new Map([...texts, ...changed.map(([path, text = '']) => [path, hasUsingMacro(text) ? text : ''] as const)]);
       const other = macrosIn(next, extract);
       if ([...known.values()].some(({ use, brought }) => JSON.stringify(brought) !== JSON.stringify(other.broughtBy(...use)))) return other;
       texts = next;
@@ -87,19 +87,19 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
   return macros;
 }
 
-const anyUser = '__MODULE__';
+const placeholderUserModule = '__MODULE__';
 
 /** Bounds the cost of `use Module, :atom`: the macro's file is lowered once for each `quote` that an atom selects. */
-const mostQuotes = 100;
+const maxQuotesPerFile = 100;
 
 /** Macros that use one another are followed this far. */
-const deepest = 3;
+const maxMacroDepth = 3;
 
-function broughtIn(file: FileFacts | undefined, [module, which]: Use): Brought | undefined {
+function injectedDefinitionsIn(file: FileFacts | undefined, [module, which]: Use): UseExpansion | undefined {
   if (!file) return undefined;
   const all = <Item>(of: (quoted: ModuleDef) => readonly Item[]) => [...new Set(file.modules.flatMap(of))];
   return {
-    aliases: all(({ aliases }) => aliases).filter(([, full]) => !full.startsWith(anyUser)),
+    aliases: all(({ aliases }) => aliases).filter(([, full]) => !full.startsWith(placeholderUserModule)),
     imports: all(({ imports }) => imports),
     behaviours: all(({ behaviours }) => behaviours),
     functions: all(({ functions, inherited }) => [...functions.map(({ name }) => ({ name, module, which })), ...inherited]),

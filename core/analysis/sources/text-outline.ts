@@ -5,18 +5,18 @@
 
 import { collect, onceFor } from '../../elixir/facts';
 import { kernelFunctions } from '../../elixir/kernel';
-import { answerOf, type Memo, memoIn, unrecorded } from '../../incremental/reads';
-import { operationText } from '../../libraries/operations';
-import { noteFleeting, type Table } from './edit-runs';
+import { answerOf, type Memo, memoIn, withoutRecording } from '../../incremental/reads';
+import { operationPattern } from '../../libraries/operations';
+import { type MemoTable, noteEditedFileRead } from './edit-runs';
 import { defineQuestion } from './file-queries';
-import { hasMacro } from './macros';
+import { hasUsingMacro } from './macros';
 import type { SourceFile, Sources } from './project-sources';
 
 /** Whether `word` may occur in the file's function `name`, or in a function at most `hops` calls away. */
 export type MayReach = (source: SourceFile, name: string, word: RegExp, hops: number) => boolean;
 
 /** The clauses of all functions of one name in a file. */
-interface Piece {
+interface OutlinedFunction {
   readonly source: SourceFile;
   readonly name: string;
   readonly texts: string[];
@@ -28,7 +28,7 @@ interface Outline {
   /** Unique among outlines, for use in memo keys. */
   readonly id: number;
   readonly source: SourceFile;
-  readonly pieces: ReadonlyMap<string, Piece>;
+  readonly pieces: ReadonlyMap<string, OutlinedFunction>;
   /** The statements that bring names from elsewhere: `import`, `use`, `alias … as:`, `defdelegate` and attributes. */
   readonly shared: string;
   /** The last segments of the module names in `shared`. */
@@ -41,33 +41,33 @@ interface Outline {
   readonly renamed: readonly string[];
 }
 
-const definition = /def(?<=(?:^|\n|;|\bdo:?)[ \t]{0,40}def)(?:p|delegate)?[ (]+([a-z_]\w*[?!]?)/g;
-const sharing =
+const functionHeadPattern = /def(?<=(?:^|\n|;|\bdo:?)[ \t]{0,40}def)(?:p|delegate)?[ (]+([a-z_]\w*[?!]?)/g;
+const directivePattern =
   /\b(?:import|use|to:)[ (]+[:A-Z_][\w.]*|\b(?:alias|require)[ (][:\w.]+,(?: warn: \w+,)?\s*as: \w+|\n[ \t]*@(?!(?:(?:module|type)?doc|spec|typep?|impl|callback)\b)\w+ +(?:"""[^"]*|.*)/g;
-const call =
+const callPattern =
   /\b(?:[A-Z]\w*\.)?[a-z_]\w*[?!]?(?=[(/])|(?<= {2}|= |do: |-> )[a-z_]\w*[?!]?(?= [\w:"%{[&@])|\b[A-Z]\w*\.[a-z_]\w*[?!]?|(?<=\|> |as: :)[a-z_]\w*[?!]?/g;
-const byName = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
+const mfaPattern = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
 
-const prose =
+const prosePattern =
   /(?:@(?:module|type)?doc (?:~[sS])?|~H)"""(?<!# ?@\w{3,9} (?:~[sS])?""")\r?\n[\s\S]*?(?:"""|$)|\n *# (?!.*netsplit)[^\n#"]*(?=\n)/g;
 
 /** Strips documentation, `~H` templates and comment lines. Comments that mention `netsplit` are kept. */
-export const withoutProse = (text: string): string => text.replace(prose, '');
+export const withoutProse = (text: string): string => text.replace(prosePattern, '');
 
-let outlines = 0;
+let nextOutlineId = 0;
 
 const outlineOf = onceFor((source: SourceFile): Outline => {
-  const pieces = new Map<string, Piece>();
+  const pieces = new Map<string, OutlinedFunction>();
   const { text } = source;
-  const starts = [...text.matchAll(definition)];
+  const starts = [...text.matchAll(functionHeadPattern)];
   for (const [at, { 1: name = '', index }] of starts.entries()) {
     const piece = pieces.get(name) ?? { source, name, texts: [] };
     piece.texts.push(text.slice(index, starts[at + 1]?.index));
     pieces.set(name, piece);
   }
-  const shared = text.match(sharing)?.join('\n') ?? '';
+  const shared = text.match(directivePattern)?.join('\n') ?? '';
   return {
-    id: outlines++,
+    id: nextOutlineId++,
     source,
     pieces,
     shared,
@@ -75,41 +75,41 @@ const outlineOf = onceFor((source: SourceFile): Outline => {
     sharedWords: new Map(),
     parts: new Set(text.match(/\b[A-Z]\w*/g)),
     renamed: shared.match(/(?<=as: )\w+/g) ?? [],
-    isMacro: hasMacro(source.text),
+    isMacro: hasUsingMacro(source.text),
   };
 });
 
-const functionText = defineQuestion('function text', (source, name) => outlineOf(source).pieces.get(name)?.texts);
+const functionTextQuestion = defineQuestion('function text', (source, name) => outlineOf(source).pieces.get(name)?.texts);
 
-const sharedText = defineQuestion('shared text', (source) => [outlineOf(source).shared, outlineOf(source).isMacro]);
+const directivesQuestion = defineQuestion('shared text', (source) => [outlineOf(source).shared, outlineOf(source).isMacro]);
 
-const namesPart = defineQuestion('names part', (source, part) => outlineOf(source).parts.has(part));
+const namePartQuestion = defineQuestion('names part', (source, part) => outlineOf(source).parts.has(part));
 
-function pieceIn({ source, pieces }: Outline, name: string): Piece | undefined {
-  source.note?.(functionText, name);
+function outlinedFunctionIn({ source, pieces }: Outline, name: string): OutlinedFunction | undefined {
+  source.note?.(functionTextQuestion, name);
   return pieces.get(name);
 }
 
 function hasPart({ source, parts }: Outline, part: string): boolean {
-  source.note?.(namesPart, part);
+  source.note?.(namePartQuestion, part);
   return parts.has(part);
 }
 
 /** Returns the file's function names. Records no cache dependency, so use it only on the linted file. */
 export const functionsIn = (source: SourceFile): readonly string[] => [...outlineOf(source).pieces.keys()];
 
-export const defines = (source: SourceFile, name: string): boolean => pieceIn(outlineOf(source), name) !== undefined;
+export const definesFunction = (source: SourceFile, name: string): boolean => outlinedFunctionIn(outlineOf(source), name) !== undefined;
 
 function callsIn(text: string): readonly string[] {
-  const named = [...text.matchAll(byName)].map(([, module, name]) => `${module}.${name}`);
+  const named = [...text.matchAll(mfaPattern)].map(([, module, name]) => `${module}.${name}`);
   const servers = /GenServer|gen_server/.test(text) ? ['__MODULE__', ...namesIn(text)] : [];
-  return [...(text.match(call) ?? []), ...named, ...servers.flatMap((server) => [`${server}.handle_call`, `${server}.handle_cast`])];
+  return [...(text.match(callPattern) ?? []), ...named, ...servers.flatMap((server) => [`${server}.handle_call`, `${server}.handle_cast`])];
 }
 
 /** The last parts of the modules that a text names. */
 const namesIn = (text: string): readonly string[] => [...new Set(text.match(/\b[A-Z]\w*\b(?!\.[A-Z])/g))];
 
-function holds(piece: Piece, word: RegExp): boolean {
+function containsWord(piece: OutlinedFunction, word: RegExp): boolean {
   const { shared, sharedWords } = outlineOf(piece.source);
   if (!sharedWords.has(word)) sharedWords.set(word, word.test(shared));
   return sharedWords.get(word) || piece.texts.some((text) => word.test(text) && word.test(withoutProse(text)));
@@ -124,16 +124,16 @@ export interface Outlines {
 }
 
 /** The maximum length of a possible wrapper, in characters. */
-const shortText = 700;
+const maxWrapperLength = 700;
 
-export function outlined(sources: Sources): Outlines {
+export function createOutlines(sources: Sources): Outlines {
   const { typing } = sources;
   /** Memoizes a result about a file. A result about the edited file is not kept across edits. */
-  const known = <Key, Answer>(table: Table<Key, Answer>, key: Key, { path }: SourceFile, work: () => Answer): Answer => {
+  const known = <Key, Answer>(table: MemoTable<Key, Answer>, key: Key, { path }: SourceFile, work: () => Answer): Answer => {
     const memo = table.get(key);
     if (memo) return answerOf(memo);
     return memoIn(table, key, () => {
-      if (path === typing.path) noteFleeting();
+      if (path === typing.path) noteEditedFileRead();
       return work();
     });
   };
@@ -145,7 +145,7 @@ export function outlined(sources: Sources): Outlines {
       const found = new Set([source]);
       for (const each of found) {
         const outline = outlineOf(each);
-        each.note?.(sharedText);
+        each.note?.(directivesQuestion);
         if (each !== source && !outline.isMacro) continue;
         for (const name of outline.sharedNames)
           for (const home of sources.homesEndingIn(name, (part) => hasPart(outline, part))) found.add(home);
@@ -153,10 +153,10 @@ export function outlined(sources: Sources): Outlines {
       return [...found].map(outlineOf);
     });
 
-  const named = typing.table<string, readonly Piece[]>('pieces');
-  const piecesOf = (source: SourceFile, name: string): readonly Piece[] =>
+  const named = typing.table<string, readonly OutlinedFunction[]>('pieces');
+  const piecesOf = (source: SourceFile, name: string): readonly OutlinedFunction[] =>
     known(named, `${outlineOf(source).id} ${name}`, source, () =>
-      collect(outlinesAround(source), (outline) => pieceIn(outline, name) ?? []),
+      collect(outlinesAround(source), (outline) => outlinedFunctionIn(outline, name) ?? []),
     );
 
   const homes = typing.table<string, readonly SourceFile[]>('homes in a file');
@@ -173,11 +173,11 @@ export function outlined(sources: Sources): Outlines {
   const callsInClause = (text: string, { path }: SourceFile): readonly string[] =>
     path === typing.path ? memoIn(typed, text, () => callsIn(withoutProse(text))) : callsIn(withoutProse(text));
 
-  const callsOf = (piece: Piece): readonly string[] =>
+  const callsOf = (piece: OutlinedFunction): readonly string[] =>
     (piece.calls ??= [...new Set(collect(piece.texts, (text) => callsInClause(text, piece.source)))]);
 
-  const callees = typing.table<Piece, readonly Piece[]>('callees');
-  const calleesOf = (piece: Piece): readonly Piece[] =>
+  const callees = typing.table<OutlinedFunction, readonly OutlinedFunction[]>('callees');
+  const calleesOf = (piece: OutlinedFunction): readonly OutlinedFunction[] =>
     known(callees, piece, piece.source, () =>
       collect(callsOf(piece), (written) => {
         const dot = written.indexOf('.');
@@ -187,9 +187,9 @@ export function outlined(sources: Sources): Outlines {
     );
 
   /** The memos of `readAround`, indexed by `hops`. */
-  const surroundings: Map<Piece, Memo<void>>[] = [];
+  const surroundings: Map<OutlinedFunction, Memo<void>>[] = [];
   /** Records a dependency on everything that `reaches` may read, for any word. That is far smaller than one record per word. */
-  function readAround(piece: Piece, hops: number): void {
+  function readAround(piece: OutlinedFunction, hops: number): void {
     if (hops === 0) return;
     memoIn((surroundings[hops] ??= new Map()), piece, () => {
       for (const callee of calleesOf(piece)) readAround(callee, hops - 1);
@@ -197,31 +197,34 @@ export function outlined(sources: Sources): Outlines {
   }
 
   /** The memos of `reaches` for a word, indexed by `hops`. */
-  const answersFor = onceFor((_: RegExp): Table<Piece, boolean>[] => []);
-  function reaches(piece: Piece, word: RegExp, hops: number): boolean {
+  const answersFor = onceFor((_: RegExp): MemoTable<OutlinedFunction, boolean>[] => []);
+  function reaches(piece: OutlinedFunction, word: RegExp, hops: number): boolean {
     const answers = (answersFor(word)[hops] ??= typing.table(`reaches ${hops} ${word}`));
     const memo = answers.get(piece);
     if (memo) return answerOf(memo);
     const work = (): boolean =>
-      hops === 0 ? holds(piece, word) : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1));
+      hops === 0
+        ? containsWord(piece, word)
+        : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1));
     if (typing.path !== undefined || !piece.source.note) return known(answers, piece, piece.source, work);
     // `readAround` has already recorded the dependencies.
     const answer = work();
-    answers.set(piece, answer ? yes : no);
+    answers.set(piece, answer ? trueMemo : falseMemo);
     return answer;
   }
 
-  const byHops = [0, 1, 2].map((hops) => typing.table<Piece, boolean>(`wraps ${hops}`));
-  const wraps = (piece: Piece, hops = byHops.length - 1): boolean =>
-    known(byHops[hops] as Table<Piece, boolean>, piece, piece.source, () => {
-      const short = piece.texts.length > 3 ? [] : piece.texts.map(withoutProse).filter(({ length }) => length <= shortText);
+  const byHops = [0, 1, 2].map((hops) => typing.table<OutlinedFunction, boolean>(`wraps ${hops}`));
+  const wraps = (piece: OutlinedFunction, hops = byHops.length - 1): boolean =>
+    known(byHops[hops] as MemoTable<OutlinedFunction, boolean>, piece, piece.source, () => {
+      const short = piece.texts.length > 3 ? [] : piece.texts.map(withoutProse).filter(({ length }) => length <= maxWrapperLength);
       if (short.length === 0) return false;
       const isHere =
-        short.some((text) => operationText.test(text)) || (outlineOf(piece.source).renamed.length > 0 && holds(piece, operationText));
+        short.some((text) => operationPattern.test(text)) ||
+        (outlineOf(piece.source).renamed.length > 0 && containsWord(piece, operationPattern));
       return isHere || (hops > 0 && calleesOf(piece).some((callee) => wraps(callee, hops - 1)));
     });
 
-  const calledWrappers = typing.table<SourceFile, readonly Piece[]>('called wrappers');
+  const calledWrappers = typing.table<SourceFile, readonly OutlinedFunction[]>('called wrappers');
 
   const mayReach: MayReach = (source, name, word, hops) => {
     // The outline knows only names in ASCII.
@@ -229,24 +232,27 @@ export function outlined(sources: Sources): Outlines {
     const pieces = piecesOf(source, name);
     if (!source.note) return pieces.some((piece) => reaches(piece, word, hops));
     for (const piece of pieces) readAround(piece, hops);
-    return unrecorded(() => pieces.some((piece) => reaches(piece, word, hops)));
+    return withoutRecording(() => pieces.some((piece) => reaches(piece, word, hops)));
   };
 
   return {
     reaches: mayReach,
-    mayWrap: (source, name) => [pieceIn(outlineOf(source), name)].some((piece) => piece && wraps(piece)),
+    mayWrap: (source, name) => [outlinedFunctionIn(outlineOf(source), name)].some((piece) => piece && wraps(piece)),
     wrappersCalledIn: (source) =>
       known(calledWrappers, source, source, () => {
         const { pieces } = outlineOf(source);
         const called = collect([...new Set(collect([...pieces.values()], callsOf))], (written) => {
           const dot = written.indexOf('.');
           if (dot < 0) return pieces.has(written) || kernelFunctions.has(written) ? [] : piecesOf(source, written);
-          return collect(homesFor(source, written.slice(0, dot)), (home) => pieceIn(outlineOf(home), written.slice(dot + 1)) ?? []);
+          return collect(
+            homesFor(source, written.slice(0, dot)),
+            (home) => outlinedFunctionIn(outlineOf(home), written.slice(dot + 1)) ?? [],
+          );
         });
         return [...new Set(called)].filter((callee) => callee.source !== source && wraps(callee));
       }),
   };
 }
 
-const yes: Memo<boolean> = { answer: true, read: undefined };
-const no: Memo<boolean> = { answer: false, read: undefined };
+const trueMemo: Memo<boolean> = { answer: true, read: undefined };
+const falseMemo: Memo<boolean> = { answer: false, read: undefined };

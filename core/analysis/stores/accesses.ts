@@ -29,7 +29,7 @@ export function isWrite(site: CallSite): boolean {
 }
 
 /** Returns the calls into the same module that may access the same store and key, including this call. Empty for an Ecto repository. */
-export function accessesLike(code: Code, call: CallSite): readonly CallSite[] {
+export function accessesOfSameKey(code: Code, call: CallSite): readonly CallSite[] {
   const { module, name } = splitName(stepAt(call).calls);
   if (module === '' || libraryFunctionOf({ module, name })?.does.endsWith('rows')) return [];
   const tags = tagsOf(call);
@@ -49,14 +49,14 @@ export function accessesLike(code: Code, call: CallSite): readonly CallSite[] {
 }
 
 /** Whether both calls have the same store and key tags. If they have no tags, they must also be in the same module. */
-export function isSamePlace(a: CallSite, b: CallSite): boolean {
+export function hasSameStoreAndKey(a: CallSite, b: CallSite): boolean {
   const [ours, theirs] = [tagsOf(a), tagsOf(b)];
   const isNamed = ours.some((tag) => tag !== undefined);
   return ours.every((tag, at) => tag === theirs[at]) && (isNamed || a.function.module === b.function.module);
 }
 
-export const writesLike = (code: Code, write: CallSite): readonly CallSite[] =>
-  accessesLike(code, write).filter((other) => isWrite(other) && isSamePlace(write, other));
+export const writesOfSameKey = (code: Code, write: CallSite): readonly CallSite[] =>
+  accessesOfSameKey(code, write).filter((other) => isWrite(other) && hasSameStoreAndKey(write, other));
 
 /** Returns one call site in each function that passes this field to a changeset or an update. */
 export const writesOfField = (code: Code, field: string): readonly CallSite[] =>

@@ -3,9 +3,19 @@
 import { callsAt, callsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, calledName, type Expr, onlyClauseOf, tupleItems } from '../../elixir/ir';
 import { argumentOf, libraryFunctionOf } from '../../libraries/functions';
-import { type CallSite, calleesOf, callSiteOf, callSitesInFunction, depth, keyOf, libraryOf, placeOf, stepAt } from '../calls/call-graph';
-import { defineFlow, findNamed } from '../solver/flow';
-import { waysTo } from '../solver/ways';
+import {
+  type CallSite,
+  calleesOf,
+  callSiteOf,
+  callSitesInFunction,
+  libraryOf,
+  maxCallDepth,
+  placeOf,
+  stepAt,
+  summaryKeyOf,
+} from '../calls/call-graph';
+import { callPathsTo } from '../solver/call-paths';
+import { defineFlow, parameterizedFind } from '../solver/flow';
 import { lastPart } from '../sources/project-sources';
 import { type Code, onceInCode } from '../summaries/project-code';
 import { definitionOf } from '../values/data-flow';
@@ -32,7 +42,7 @@ function mayBeEqual(a: Address, b: Address = ''): boolean {
 }
 
 /** Returns the `[library, store, key]` that a call accesses, or the wildcard `''` for a server or unknown code. */
-function accessedBy(file: FileFacts, call: Call): Address {
+function addressAccessedBy(file: FileFacts, call: Call): Address {
   const [first, second] = call.args.map((arg) => definitionOf(file, arg));
   const address = (store?: Expr, key?: Expr): Address => [`${call.module}\n`, addressOf(file, store), addressOf(file, key)];
   if (/^:d?ets$/.test(call.module ?? '')) return address(first, call.name.startsWith('insert') ? tupleItems(second)[0] : second);
@@ -44,24 +54,25 @@ function accessedBy(file: FileFacts, call: Call): Address {
   return key ? address(argumentOf(call, 'store'), key) : '';
 }
 
-const accessedAt = (file: FileFacts, start: number): readonly Address[] => callsAt(file, start).map((call) => accessedBy(file, call));
+const addressesAtOffset = (file: FileFacts, start: number): readonly Address[] =>
+  callsAt(file, start).map((call) => addressAccessedBy(file, call));
 
-const knownAddresses = onceInCode<string, readonly Address[]>();
+const addressesMemo = onceInCode<string, readonly Address[]>();
 
 /** The addresses that a call reads or writes, itself or through functions of the project. */
 function addressesBehind(code: Code, file: FileFacts, call: Call, nounOf: typeof nounOfRead): readonly Address[] {
   const start = callSiteOf(file, call);
   const callees = (site: CallSite) => (libraryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)).flatMap(callSitesInFunction));
   const called = start && !libraryOf(code, stepAt(start)) ? calleesOf(code, stepAt(start)) : [];
-  if (!start || called.every(({ steps }) => steps.length === 0)) return [accessedBy(file, call)];
-  const found = knownAddresses(code, `${nounOf === nounOfRead} ${called.map(keyOf).join()}`, () =>
-    [...waysTo([start], { callers: callees, limits: { hops: depth + 1 } })].flatMap(({ site, end }) => {
+  if (!start || called.every(({ steps }) => steps.length === 0)) return [addressAccessedBy(file, call)];
+  const found = addressesMemo(code, `${nounOf === nounOfRead} ${called.map(summaryKeyOf).join()}`, () =>
+    [...callPathsTo([start], { callers: callees, limits: { hops: maxCallDepth + 1 } })].flatMap(({ site, end }) => {
       const backing = end && backingOf(code, stepAt(site));
       const isAccess =
         backing?.has('server') || backing?.has('cast') || nounOf(lastPart(stepAt(site).calls).replace('!', '')) !== undefined;
       if (!backing?.size || !isAccess) return [];
       const { path, range } = placeOf(site);
-      return code.gatherIn(path, findNamed('store address', range.start, accessedAt)) as readonly Address[];
+      return code.gatherIn(path, parameterizedFind('store address', range.start, addressesAtOffset)) as readonly Address[];
     }),
   );
   return found.length > 0 ? found : [''];
@@ -72,18 +83,19 @@ export function usesDifferentKeys(code: Code, file: FileFacts, { read, write }: 
   return !addressesBehind(code, file, read.call, nounOfRead).some((address) => written.some((other) => mayBeEqual(address, other)));
 }
 
-const returned = defineFlow<true>('returned argument', { crosses: ['result', 'caller'] });
+const returnedArgumentFlow = defineFlow<true>('returned argument', { crosses: ['result', 'caller'] });
 
 /** Whether the getter can answer from its first argument and the setter returns that argument, as for a struct that the caller threads through. */
 export function isThreadedValue(code: Code, file: FileFacts, { read, write }: LostUpdate): boolean {
   const returnsPart = (call: Call, part: Selectors): boolean =>
     [part, ['1/2:ok', ...part]].some(
-      (path) => returned.into(file, call, code, path, (_, e, inside) => e === call.args[0] && inside.length > 0).verdict === 'yes',
+      (path) =>
+        returnedArgumentFlow.into(file, call, code, path, (_, e, inside) => e === call.args[0] && inside.length > 0).verdict === 'yes',
     );
   return returnsPart(write.call, ['.__struct__']) && [[], ['0/']].some((part) => returnsPart(read.call, part));
 }
 
-const mayShare = onceFor((clause: FunctionClause, file: FileFacts): boolean => {
+const mayShareStore = onceFor((clause: FunctionClause, file: FileFacts): boolean => {
   const names = callsIn(file, clause).map(calledName);
   const shares = /^(?:Task|Flow|:persistent_term|:ets)\b|\.(?:spawn|send|async|register|start_child|pmap)|[Pp]arallel/;
   // A single `start` may create the store itself. Next to another store, it may start a process that receives that store.
@@ -91,10 +103,10 @@ const mayShare = onceFor((clause: FunctionClause, file: FileFacts): boolean => {
   return names.some((name) => shares.test(name)) || (made.length > 1 && made.some((name) => name.includes('.start')));
 });
 
-const unnamedStores = defineFlow('unnamed store', {
+const unnamedStoreFlow = defineFlow('unnamed store', {
   stopAt(file, e) {
     const clause = functionClauseOf(file, e);
-    return !clause || mayShare(clause, file) || parameterAt(file, e)?.owner.def.callback !== undefined;
+    return !clause || mayShareStore(clause, file) || parameterAt(file, e)?.owner.def.callback !== undefined;
   },
   from: (_, e) =>
     e.kind === 'call' &&
@@ -105,6 +117,6 @@ const unnamedStores = defineFlow('unnamed store', {
 /** Whether every caller creates the store without a name, and no function on the path to the write may share it with another process. */
 export function isPrivateStore(code: Code | undefined, file: FileFacts, { write }: LostUpdate): boolean {
   const store = write.store ?? write.key;
-  const origins = store && unnamedStores.into(file, store, code);
+  const origins = store && unnamedStoreFlow.into(file, store, code);
   return origins?.verdict === 'yes' && origins.ends.size === 0;
 }

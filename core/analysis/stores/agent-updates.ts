@@ -5,26 +5,26 @@ import { type Call, type Clause, calledName, children, descendants, type Expr, i
 import { bindingOf, pathOf } from '../values/bindings';
 import { dependenciesOf, precedes, sameValue } from '../values/data-flow';
 import { allOrigins, originsOf } from '../values/origins';
-import { type Site, sitesOf } from './helper-calls';
+import { type OperationSite, operationSitesOf } from './helper-calls';
 import { changesValue, type LostUpdate, sameOrAbsent } from './lost-updates';
 
-export function agentUpdates(file: FileFacts): readonly LostUpdate[] {
+export function agentLostUpdates(file: FileFacts): readonly LostUpdate[] {
   const [gets, writes] = [['Agent.get'], ['Agent.update', 'Agent.cast']].map((names) =>
-    callsTo(file, names).flatMap((call) => sitesOf(file, call)),
+    callsTo(file, names).flatMap((call) => operationSitesOf(file, call)),
   );
-  const reads = new Map<Expr, Site>(gets?.map((site) => [site.call, site]));
+  const reads = new Map<Expr, OperationSite>(gets?.map((site) => [site.call, site]));
   return collect(writes ?? [], ({ operation, call, given }) => {
     const [store, fun] = operation.args.map(given);
     const clause = onlyClauseOf(fun);
     if (!store || isStartedHere(file, store)) return [];
-    for (const overwrite of clause ? overwrittenBy(file, clause) : putByName(operation)) {
+    for (const overwrite of clause ? blindWritesOf(file, clause) : overwritesByMfa(operation)) {
       const [key, value] = [overwrite.key && given(overwrite.key), given(overwrite.value)];
       const inputs = [...dependenciesOf(file, value)];
-      const isRead = (read: Site): boolean =>
+      const isRead = (read: OperationSite): boolean =>
         precedes(file, read.call, call) &&
         sameOrAbsent(file, read.operation.args.map(read.given)[0], store) &&
         changesValue(file, value, read.call) &&
-        (!key || [...inputs, ...descendants(read.operation)].some((input) => selects(file, input, key, read)));
+        (!key || [...inputs, ...descendants(read.operation)].some((input) => readsKey(file, input, key, read)));
       const read = inputs.flatMap((e) => reads.get(e) ?? []).find(isRead);
       if (read) return { read: { call: read.call, store, key }, write: { call, store, key, value } };
     }
@@ -45,13 +45,13 @@ interface Overwrite {
 }
 
 /** Matches `Agent.update(agent, Map, :put, [key, value])`. */
-function putByName({ args: [, , name, given] }: Call): readonly Overwrite[] {
+function overwritesByMfa({ args: [, , name, given] }: Call): readonly Overwrite[] {
   const [key, value] = isAtom(name, 'put') && given?.kind === 'list' ? given.items : [];
   return key && value ? [{ key, value }] : [];
 }
 
 /** Returns the blind writes of an update function: the whole state, or the keys, that it sets without reading the current state. */
-function overwrittenBy(file: FileFacts, clause: Clause): readonly Overwrite[] {
+function blindWritesOf(file: FileFacts, clause: Clause): readonly Overwrite[] {
   const isBlind = (value: Expr): boolean => ![...dependenciesOf(file, value)].some((e) => isArgumentOf(file, e, clause));
   const { body } = clause;
   const [, key, value] = body.kind === 'call' && /^(?:put|replace!?|put_in)$/.test(body.name) ? body.args : [];
@@ -66,7 +66,7 @@ function overwrittenBy(file: FileFacts, clause: Clause): readonly Overwrite[] {
 }
 
 /** Whether the expression reads this key from a map. */
-function selects(file: FileFacts, e: Expr, key: Expr, { given }: Site): boolean {
+function readsKey(file: FileFacts, e: Expr, key: Expr, { given }: OperationSite): boolean {
   const name = key.kind === 'atom' ? key.value : key.kind === 'field' ? key.name : undefined;
   const isKey = (other: Expr | undefined) => other && sameValue(file, given((other.kind === 'list' && other.items.at(-1)) || other), key);
   if (e.kind === 'field') return e.name === name;

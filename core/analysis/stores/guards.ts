@@ -1,7 +1,9 @@
 /** Finds the locks and transactions that stop another process from writing between a read and the write that depends on it. */
 
 import {
+  ancestorPairsOf,
   ancestorsOf,
+  type CodeUnit,
   callsIn,
   exprsIn,
   type FileFacts,
@@ -9,28 +11,26 @@ import {
   groupBy,
   moduleOf,
   onceFor,
-  type Part,
-  stepsUpFrom,
 } from '../../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSiteOf, placeOf, runsElsewhere, stepAt } from '../calls/call-graph';
-import { onEveryWayTo } from '../solver/ways';
+import { type CallSite, callSiteOf, placeOf, runsInOtherProcess, stepAt } from '../calls/call-graph';
+import { findOnEveryCallPath } from '../solver/call-paths';
 import { type Code, codeAround } from '../summaries/project-code';
-import { plain } from '../summaries/summary';
+import { utilityModules } from '../summaries/summary';
 import { wrapperOf } from '../summaries/wrappers';
 import { inputsOf, precedes, reachedFrom } from '../values/data-flow';
-import { namesLock } from '../values/name-words';
+import { isLockName } from '../values/name-words';
 import { isScopedLock } from './lock-operations';
-import { isInTransaction, type LockKind, lockKindOf, locksBehind, locksOf, runsUnderLock, scopeOf, transactionAround } from './locks';
+import { isInTransaction, type LockKind, lockKindOf, lockScopeOf, locksBehind, locksOf, runsUnderLock, transactionAround } from './locks';
 
 export interface Guard extends Place {
   readonly message: string;
 }
 
-export interface Section {
+export interface CriticalSection {
   /** The calls that may read the old value. Empty if it is a parameter, in which case only the callers can protect it. */
   readonly reads: readonly Expr[];
   readonly write: Call;
@@ -40,7 +40,7 @@ export interface Section {
   readonly isProtectedBy?: ((schema: string, lock?: Expr) => boolean) | undefined;
 }
 
-export interface Around {
+export interface ProjectContext {
   readonly code: Code;
   readonly package?: Place | undefined;
 }
@@ -52,12 +52,12 @@ export const guardAt = (file: FileFacts, e: Expr, message: string): Guard => ({
 });
 
 /** Returns a lock that is held from the read to the write: one that encloses both, is taken before the read, or is held by every caller. */
-export function lockOver(file: FileFacts, project: Around | undefined, section: Section): Guard | undefined {
+export function lockOver(file: FileFacts, project: ProjectContext | undefined, section: CriticalSection): Guard | undefined {
   const { reads, write, isDirty = false } = section;
   const [code, clause] = [codeAround(file, project), functionClauseOf(file, write)];
   const covers = (e: Expr): boolean => reads.some((read) => [...ancestorsOf(file, read)].includes(e));
-  const around = runnersOf(file, write).find(
-    (runner) => covers(runner) && (isolates(code, file, runner, isDirty) || isStoresOwn(code, runner, write)),
+  const around = enclosingBlockCalls(file, write).find(
+    (runner) => covers(runner) && (isolatesItsBlock(code, file, runner, isDirty) || isStoreTransaction(code, runner, write)),
   );
   if (around) return guardAt(file, around, 'The read and the write run under this lock or transaction.');
   const before = clause && lockBefore(code, file, clause, section);
@@ -68,20 +68,20 @@ export function lockOver(file: FileFacts, project: Around | undefined, section: 
   const asked = clause && reads.length === 0 && wrapperOf(clause.def, file) ? { reads, write, isDirty } : section;
   const caller =
     own &&
-    onEveryWayTo(code, own, (site) => {
-      if (runsElsewhere(stepAt(site))) return false;
+    findOnEveryCallPath(code, own, (site) => {
+      if (runsInOtherProcess(stepAt(site))) return false;
       return site !== own && holdsLock(code, site, asked) ? true : mayBeCalledUnseen(site) ? false : undefined;
     });
   return caller && { message: 'Every caller holds a lock.', ...placeOf(caller) };
 }
 
 /** The first lock that a clause takes before a read, outside any transaction that ends before the write. */
-function lockBefore(code: Code, file: FileFacts, clause: Part, section: Section): Expr | undefined {
+function lockBefore(code: Code, file: FileFacts, clause: CodeUnit, section: CriticalSection): Expr | undefined {
   const { reads, write } = section;
-  const alike = [undefined, ...ancestorsOf(file, write)].flatMap((transaction) => candidatesIn(clause, file).get(transaction) ?? []);
+  const alike = [undefined, ...ancestorsOf(file, write)].flatMap((transaction) => lockCandidatesIn(clause, file).get(transaction) ?? []);
   const isBeforeRead = (e: Expr): boolean => reads.some((read) => e === read || precedes(file, e, read));
   const locks = alike.flatMap((all) => {
-    const scopes = all[0] ? taken(code, file, all[0], 'held') : [];
+    const scopes = all[0] ? lockScopesTakenBy(code, file, all[0], 'held') : [];
     return (protects(section, scopes) && all.find((e) => protects(section, scopes, e) && isBeforeRead(e))) || [];
   });
   return locks.sort((a, b) => a.id - b.id)[0];
@@ -90,65 +90,67 @@ function lockBefore(code: Code, file: FileFacts, clause: Part, section: Section)
 /** The `optimistic_lock` that a changeset goes through after `row`, or the call that leads to one. */
 export function optimisticLockOf(code: Code, file: FileFacts, update: Call, row: Expr): Guard | undefined {
   const start = libraryFunctionOf(update)?.deferred ? update.args.slice(2) : [update];
-  const lock = [...reachedFrom(start, (e) => (e === row ? [] : inputsOf(file, e)))].find((e) => taken(code, file, e, 'optimistic').length);
+  const lock = [...reachedFrom(start, (e) => (e === row ? [] : inputsOf(file, e)))].find(
+    (e) => lockScopesTakenBy(code, file, e, 'optimistic').length,
+  );
   return lock && guardAt(file, lock, 'With `optimistic_lock` the second of two updates fails.');
 }
 
 /** Returns the first expression in `body` that takes a `held` lock, directly or in its immediate callee. */
 export const lockTakenIn = (code: Code, file: FileFacts, body: Expr): Expr | undefined =>
-  [...descendants(body)].find((e) => taken(code, file, e, 'held', 0).length > 0);
+  [...descendants(body)].find((e) => lockScopesTakenBy(code, file, e, 'held', 0).length > 0);
 
 /** Returns a call around or before the write that is only named like a lock or transaction. Such a call just lowers the severity. */
 export function namedLockOver(file: FileFacts, write: Call): Call | undefined {
   const clause = functionClauseOf(file, write);
   return (
-    runnersOf(file, write).find((call) => isNamedLock(file, call)) ??
+    enclosingBlockCalls(file, write).find((call) => isNamedLock(file, call)) ??
     (clause && namedLocksIn(clause, file).find((call) => precedes(file, call, write)))
   );
 }
 
 const isNamedLock = (file: FileFacts, call: Call): boolean =>
-  call.module !== ':global' && namesLock(call.local ? call.name : calledName(call)) && !lockKindOf(file, call);
+  call.module !== ':global' && isLockName(call.local ? call.name : calledName(call)) && !lockKindOf(file, call);
 
-const namedLocksIn = onceFor((clause: Part, file: FileFacts) =>
-  callsIn(file, clause).filter((call) => !plain.has(call.module ?? '') && isNamedLock(file, call)),
+const namedLocksIn = onceFor((clause: CodeUnit, file: FileFacts) =>
+  callsIn(file, clause).filter((call) => !utilityModules.has(call.module ?? '') && isNamedLock(file, call)),
 );
 
 /** Returns the calls whose closure or `do` block contains `e`, innermost first. */
-const runnersOf = (file: FileFacts, e: Expr): readonly Call[] =>
-  [...stepsUpFrom(file, e)].flatMap(([above, below]) => (above.kind === 'call' && /^(?:fn|block)$/.test(below.kind) ? above : []));
+const enclosingBlockCalls = (file: FileFacts, e: Expr): readonly Call[] =>
+  [...ancestorPairsOf(file, e)].flatMap(([above, below]) => (above.kind === 'call' && /^(?:fn|block)$/.test(below.kind) ? above : []));
 
 /** The expressions in a clause that may take a lock, by enclosing transaction. They are grouped by callee, so each is analysed once. */
-const candidatesIn = onceFor((clause: Part, file: FileFacts) => {
+const lockCandidatesIn = onceFor((clause: CodeUnit, file: FileFacts) => {
   const calleeOf = (e: Expr) =>
-    e.kind === 'capture' || (e.kind === 'call' && !plain.has(e.module ?? '')) ? JSON.stringify(askedBy(file, e)) : undefined;
-  const keyOf = (e: Expr) => (lockKindOf(file, e) === 'held' ? `held ${scopeOf(file, e)}` : calleeOf(e));
+    e.kind === 'capture' || (e.kind === 'call' && !utilityModules.has(e.module ?? '')) ? JSON.stringify(callTargetOf(file, e)) : undefined;
+  const keyOf = (e: Expr) => (lockKindOf(file, e) === 'held' ? `held ${lockScopeOf(file, e)}` : calleeOf(e));
   const byTransaction = groupBy(exprsIn(file, clause).filter(keyOf), (e) => transactionAround(file, e));
   return new Map([...byTransaction].map(([transaction, all]) => [transaction, [...groupBy(all, keyOf).values()]]));
 });
 
-const askedBy = (file: FileFacts, e: Extract<Expr, { kind: 'call' | 'capture' }>) => ({
+const callTargetOf = (file: FileFacts, e: Extract<Expr, { kind: 'call' | 'capture' }>) => ({
   calls: e.module === undefined ? e.name : calledName(e),
   arity: e.kind === 'call' ? e.args.length : e.arity,
   within: moduleOf(file, e)?.name ?? '',
 });
 
 /** The scopes of the locks that an expression takes, itself or in the function that it calls. */
-function taken(code: Code, file: FileFacts, e: Expr, kind: LockKind, hops?: number): readonly string[] {
-  if (lockKindOf(file, e) === kind) return [scopeOf(file, e)];
-  return e.kind === 'call' || e.kind === 'capture' ? locksBehind(code, askedBy(file, e), [kind], hops) : [];
+function lockScopesTakenBy(code: Code, file: FileFacts, e: Expr, kind: LockKind, hops?: number): readonly string[] {
+  if (lockKindOf(file, e) === kind) return [lockScopeOf(file, e)];
+  return e.kind === 'call' || e.kind === 'capture' ? locksBehind(code, callTargetOf(file, e), [kind], hops) : [];
 }
 
-const protects = ({ isProtectedBy }: Section, scopes: readonly string[], lock?: Expr): boolean =>
+const protects = ({ isProtectedBy }: CriticalSection, scopes: readonly string[], lock?: Expr): boolean =>
   scopes.some((scope) => scope === '' || (isProtectedBy?.(scope, lock) ?? true));
 
-function isolates(code: Code, file: FileFacts, runner: Call, isDirty: boolean): boolean {
+function isolatesItsBlock(code: Code, file: FileFacts, runner: Call, isDirty: boolean): boolean {
   const kind = lockKindOf(file, runner);
-  return kind ? kind === 'scoped' || (kind === 'mnesia' && !isDirty) : runsUnderLock(code, askedBy(file, runner), isDirty);
+  return kind ? kind === 'scoped' || (kind === 'mnesia' && !isDirty) : runsUnderLock(code, callTargetOf(file, runner), isDirty);
 }
 
 /** Whether `runner` belongs to the same unknown dependency as the write. If so, it is assumed to be that store's transaction. */
-const isStoresOwn = (code: Code, runner: Call, write: Call): boolean =>
+const isStoreTransaction = (code: Code, runner: Call, write: Call): boolean =>
   runner.module !== undefined &&
   `${write.module}.`.startsWith(`${runner.module}.`) &&
   !isOfMnesia(calledName(runner)) &&
@@ -156,7 +158,7 @@ const isStoresOwn = (code: Code, runner: Call, write: Call): boolean =>
   code.functionsNamed(calledName(runner)).length === 0;
 
 /** Whether a lock is held at a call: one around it, or one that its clause has taken before. */
-function holdsLock(code: Code, site: CallSite, section: Section): boolean {
+function holdsLock(code: Code, site: CallSite, section: CriticalSection): boolean {
   const [{ function: fn, at }, { isDirty = false }] = [site, section];
   const { under, clause } = stepAt(site);
   const isRunner = (name: string): boolean => {

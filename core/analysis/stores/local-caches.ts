@@ -1,16 +1,23 @@
 /** Analyses node-local caches of database rows, and whether they go stale when a row changes. */
 
 import { collect, groupBy } from '../../elixir/facts';
-import { apart } from '../../elixir/step-budget';
-import { isLocalCache, libraryFunctions, modulesThat, splitName, usedCaches, wordsFor } from '../../libraries/functions';
-import type { Doing } from '../../libraries/library';
+import { withSeparateBudget } from '../../elixir/step-budget';
 import {
-  type Answer,
+  cachesDefinedByUse,
+  isLocalCache,
+  libraryFunctions,
+  moduleSearchWords,
+  modulesWithEffect,
+  splitName,
+} from '../../libraries/functions';
+import type { LibraryEffect } from '../../libraries/library';
+import {
   type CallSite,
+  type ConditionAnswer,
   calleesOf,
   callersInModule,
   callersOf,
-  does,
+  leadsToEffect,
   libraryCallsIn,
   libraryOf,
   maxFunctions,
@@ -22,29 +29,30 @@ import {
 } from '../calls/call-graph';
 import { lifetimeOf } from '../processes/entry-points';
 import { instancesOf } from '../processes/instances';
-import { clauseOf, inProject, onEveryWayTo, sitesLeadingTo, someWay, someWayTo } from '../solver/ways';
+import { clauseKeyOf, findOnEveryCallPath, findOnSomeCallPath, projectCallers, sitesLeadingTo, someCallPath } from '../solver/call-paths';
 import { lastPart } from '../sources/project-sources';
 import { defineCallIndex } from '../summaries/call-index';
 import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
 import type { FileSummary, Step, Summary, Term } from '../summaries/summary';
 import { isRouted } from './routed-caches';
 
-const cacheWords = [...wordsFor(modulesThat('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
+const cacheWords = [...moduleSearchWords(modulesWithEffect('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
 
-const callsByName = /\b(?:GenServer|Agent)\.(?:call|cast|\w*update)[(\s]+(?:[A-Z@]|__)/;
-const defaultName = /(?:\\\\|\|\||:name,|:server,) (?:__MODULE__|@\w*(?:name|server))/;
+const namedServerCallPattern = /\b(?:GenServer|Agent)\.(?:call|cast|\w*update)[(\s]+(?:[A-Z@]|__)/;
+const defaultServerNamePattern = /(?:\\\\|\|\||:name,|:server,) (?:__MODULE__|@\w*(?:name|server))/;
 
 /** Triggers that match every file that changes a cache. */
 export const cacheTriggers = {
   words: [...cacheWords, 'GenServer', 'Agent'],
-  pattern: new RegExp(String.raw`\b(?:${cacheWords.join('|')})\b|${callsByName.source}|${defaultName.source}`),
+  pattern: new RegExp(String.raw`\b(?:${cacheWords.join('|')})\b|${namedServerCallPattern.source}|${defaultServerNamePattern.source}`),
 };
 
-interface Touch extends CallSite {
-  readonly does: Doing;
+interface CacheAccess extends CallSite {
+  readonly does: LibraryEffect;
 }
 
-const isChange = (call: { readonly does: Doing } | undefined): boolean => call?.does === 'fills cache' || call?.does === 'clears cache';
+const isChange = (call: { readonly does: LibraryEffect } | undefined): boolean =>
+  call?.does === 'fills cache' || call?.does === 'clears cache';
 
 /** Returns the id of the cache that a call changes, such as `Cachex :users` or `Shop.Cache`. Undefined if its name is not a constant. */
 export function cacheChangedBy(code: Code, site: CallSite): string | undefined {
@@ -72,13 +80,13 @@ function onlyTableOf(code: Code, module: string): string | undefined {
 
 interface Cache {
   /** Every call in the project that accesses the cache by name. */
-  readonly touches: readonly Touch[];
+  readonly touches: readonly CacheAccess[];
   /** A call that sets an expiry, directly or through a function that receives the cache's name. */
   readonly expiring: CallSite | undefined;
 }
 
 /** How a cache relates to the database. Costs more than `Cache`, because it reads the callers of every fill. */
-interface Contents extends Cache {
+interface CacheContents extends Cache {
   /** The functions that fill the cache, or read the rows that it is filled with. */
   readonly fillers: readonly Summary[];
   /** The functions that read the cache, and their near callers in the same module. */
@@ -90,9 +98,9 @@ interface Contents extends Cache {
   readonly refills: boolean;
 }
 
-const caches = onceForName<Cache>();
+const cacheMemo = onceForName<Cache>();
 
-const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => apart(() => findCache(code, name)));
+const cacheNamed = (code: Code, name: string): Cache => cacheMemo(code, name, () => withSeparateBudget(() => findCache(code, name)));
 
 function filesNaming(code: Code, name: string) {
   const written = name.split(' ')[1] ?? name;
@@ -109,12 +117,12 @@ const callsByConstant = defineCallIndex('calls by constant', ({ args }) => {
   return given;
 });
 
-const knownTouches = onceForSummary<ReadonlyMap<string | undefined, readonly Touch[]>>();
+const accessesMemo = onceForSummary<ReadonlyMap<string | undefined, readonly CacheAccess[]>>();
 
 /** Returns a file's cache accesses, grouped by cache id. */
-const touchesIn = (code: Code, file: FileSummary) =>
-  knownTouches(code, file, '', () => {
-    const touches = collect(libraryCallsIn(file), (site): Touch | readonly Touch[] => {
+const cacheAccessesIn = (code: Code, file: FileSummary) =>
+  accessesMemo(code, file, '', () => {
+    const touches = collect(libraryCallsIn(file), (site): CacheAccess | readonly CacheAccess[] => {
       const does = libraryOf(code, stepAt(site))?.does;
       return does?.endsWith('cache') ? { function: site.function, at: site.at, does } : [];
     });
@@ -123,27 +131,28 @@ const touchesIn = (code: Code, file: FileSummary) =>
 
 function findCache(code: Code, name: string): Cache {
   const files = filesNaming(code, name);
-  const touches = collect(files, (file) => touchesIn(code, file).get(name) ?? []);
+  const touches = collect(files, (file) => cacheAccessesIn(code, file).get(name) ?? []);
   const constant = name.slice(name.indexOf(' ') + 1);
   const naming = collect(files, (file) => callsByConstant(file, constant));
   // With a sliding expiry, an entry that is in use never expires.
   const slides = naming.some(
-    (site) => stepAt(site).calls === ':ets.update_element' && stepAt(site).args[0]?.constant === constant && keepsTime(code, site),
+    (site) => stepAt(site).calls === ':ets.update_element' && stepAt(site).args[0]?.constant === constant && storesTimeMemoized(code, site),
   );
   const expiring =
-    naming.find((site) => limits(code, site.function, `${site.at} ${name}`, () => hasLimit(site) || isChildSpec(code, site, name))) ??
-    touches.find((touch) => touch.does === 'fills cache' && (hasLimit(touch) || (!slides && keepsTime(code, touch))));
+    naming.find((site) =>
+      expiryMemo(code, site.function, `${site.at} ${name}`, () => hasShortTtl(site) || isChildSpec(code, site, name)),
+    ) ?? touches.find((touch) => touch.does === 'fills cache' && (hasShortTtl(touch) || (!slides && storesTimeMemoized(code, touch))));
   return { touches, expiring };
 }
 
-const limits = onceForSummary<boolean>();
+const expiryMemo = onceForSummary<boolean>();
 
-const contents = onceForName<Contents>();
+const contentsMemo = onceForName<CacheContents>();
 
-export const contentsOf = (code: Code, name: string): Contents =>
-  contents(code, name, () => apart(() => findContents(code, cacheNamed(code, name))));
+export const cacheContentsOf = (code: Code, name: string): CacheContents =>
+  contentsMemo(code, name, () => withSeparateBudget(() => findContents(code, cacheNamed(code, name))));
 
-function findContents(code: Code, { touches, expiring }: Cache): Contents {
+function findContents(code: Code, { touches, expiring }: Cache): CacheContents {
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const reads = touches.filter((touch) => touch.does === 'reads cache');
   const readers = new Set(collect(reads, (touch) => nearCallers(code, touch)));
@@ -151,27 +160,34 @@ function findContents(code: Code, { touches, expiring }: Cache): Contents {
   const counts = fills.some((fill) => stepAt(fill).args.some(({ from }) => from.includes(':ets.lookup')));
   const rows = collect(fills, (fill) => rowsPutBy(code, fill, counts ? 0 : 3));
   const loading = new Set(rows.map(({ function: fn }) => fn));
-  const loaders = new Set(rows.length > 0 ? sitesAbove(code, reads, 3).flatMap(({ function: fn }) => (loading.has(fn) ? fn : [])) : []);
-  const refills = loaders.size > 0 || fills.some((fill) => fillsByItself(fill) || nearCallers(code, fill).some((fn) => readers.has(fn)));
+  const loaders = new Set(
+    rows.length > 0 ? withTransitiveCallers(code, reads, 3).flatMap(({ function: fn }) => (loading.has(fn) ? fn : [])) : [],
+  );
+  const refills = loaders.size > 0 || fills.some((fill) => fillsOnMiss(fill) || nearCallers(code, fill).some((fn) => readers.has(fn)));
   const fillers = [...new Set([...fills, ...rows].map(({ function: fn }) => fn))];
   return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, fillers };
 }
 
-const knownRows = onceForSummary<readonly { calls: string; function: Summary }[]>();
+const rowSourcesMemo = onceForSummary<readonly { calls: string; function: Summary }[]>();
 
 /** The calls that read the rows which a call puts into a cache. */
 const rowsPutBy = (code: Code, fill: CallSite, hops: number) =>
-  knownRows(code, fill.function, `${fill.at} ${hops}`, () =>
-    sourcesOf(code, fill, stepAt(fill).args[libraryOf(code, stepAt(fill))?.value ?? -1], hops).filter(({ calls }) =>
-      does(code, { calls }, rowsRead, 2),
+  rowSourcesMemo(code, fill.function, `${fill.at} ${hops}`, () =>
+    sourceCallsOf(code, fill, stepAt(fill).args[libraryOf(code, stepAt(fill))?.value ?? -1], hops).filter(({ calls }) =>
+      leadsToEffect(code, { calls }, rowReadEffects, 2),
     ),
   );
 
 /** Returns the sites and their transitive callers, nearest first. The walk stops at the clauses in `without`. */
-export const sitesAbove = (code: Code, sites: readonly CallSite[], hops = 6, without?: ReadonlySet<string>): readonly CallSite[] =>
+export const withTransitiveCallers = (
+  code: Code,
+  sites: readonly CallSite[],
+  hops = 6,
+  without?: ReadonlySet<string>,
+): readonly CallSite[] =>
   sitesLeadingTo(sites, {
-    ...inProject(code),
-    stopAt: (site) => (without?.has(clauseOf(site)) ? false : undefined),
+    ...projectCallers(code),
+    stopAt: (site) => (without?.has(clauseKeyOf(site)) ? false : undefined),
     limits: { hops, functions: maxFunctions },
   });
 
@@ -186,56 +202,59 @@ function isChildSpec(code: Code, site: CallSite, name: string): boolean {
   return stepAt(site).arity > 1 && calleesOf(code, stepAt(site)).some(({ names, steps }) => names.includes(library) && !steps.some(isUse));
 }
 
-const fillsByItself = (touch: Touch): boolean => libraryFunctions.get(stepAt(touch).calls)?.onMiss === true;
+const fillsOnMiss = (touch: CacheAccess): boolean => libraryFunctions.get(stepAt(touch).calls)?.onMiss === true;
 
-const knownNear = onceForSummary<readonly Summary[]>();
+const nearCallersMemo = onceForSummary<readonly Summary[]>();
 
 /** The function, and those of its module that get to it in one or two calls. */
 function nearCallers(code: Code, site: CallSite): readonly Summary[] {
-  return knownNear(code, site.function, `${stepAt(site).clause}`, () =>
+  return nearCallersMemo(code, site.function, `${stepAt(site).clause}`, () =>
     sitesLeadingTo([site], { callers: (each) => callersInModule(code, each), limits: { hops: 2 } }).map((each) => each.function),
   );
 }
 
 /** In milliseconds. With a TTL this long, users see a stale row as a bug rather than a delay. */
-const tooLong = 3_600_000;
+const staleTtlMs = 3_600_000;
 
-const hasLimit = (site: CallSite): boolean =>
+const hasShortTtl = (site: CallSite): boolean =>
   stepAt(site).args.some(({ options }) =>
     Object.entries(options ?? {}).some(
-      ([key, value]) => /^(?:\w+_)?ttl$|^expir|^gc_interval$/.test(key) && value !== ':infinity' && !(Number(value) >= tooLong),
+      ([key, value]) => /^(?:\w+_)?ttl$|^expir|^gc_interval$/.test(key) && value !== ':infinity' && !(Number(value) >= staleTtlMs),
     ),
   );
 
 const isClock = ({ calls }: Pick<Step, 'calls'>): boolean => libraryFunctions.get(calls)?.does.endsWith(' clock') === true;
 
-const knownTimes = onceForSummary<boolean>();
+const timestampMemo = onceForSummary<boolean>();
 
-const keepsTime = (code: Code, site: CallSite): boolean => knownTimes(code, site.function, `${site.at}`, () => storesTime(code, site));
+const storesTimeMemoized = (code: Code, site: CallSite): boolean =>
+  timestampMemo(code, site.function, `${site.at}`, () => storesTime(code, site));
 
 function storesTime(code: Code, site: CallSite): boolean {
   const { module, names, steps } = site.function;
   const used = [...names.map((name) => `${name}.__struct__`), ...steps.map(({ calls }) => calls)];
   if (used.some((name) => libraryFunctions.get(name)?.does === 'sets expiry')) return true;
-  const sources = stepAt(site).args.flatMap((term) => sourcesOf(code, site, term, 1).filter(({ function: fn }) => fn.module === module));
+  const sources = stepAt(site).args.flatMap((term) =>
+    sourceCallsOf(code, site, term, 1).filter(({ function: fn }) => fn.module === module),
+  );
   // Also accept a local helper such as `defp now, do: System.monotonic_time()`.
   return sources.some((each) => isClock(each) || calleesOf(code, each).some((fn) => fn.module === module && fn.steps.some(isClock)));
 }
 
 /** Whether the changed cache is identified, and has no short expiry. */
-export function keepsEntries(code: Code, change: CallSite): boolean {
+export function hasLongLivedEntries(code: Code, change: CallSite): boolean {
   const name = cacheOf(code, change);
   if (name === undefined || cacheNamed(code, name).expiring) return false;
   // Fills of an unidentified cache in the same module are assumed to be of this one.
   const fills = (site: CallSite): boolean => libraryOf(code, stepAt(site))?.does === 'fills cache' && cacheOf(code, site) === undefined;
   return !code
     .functionsOf(change.function.module)
-    .some((fn) => fn.steps.some((_, at) => fills({ function: fn, at }) && hasLimit({ function: fn, at })));
+    .some((fn) => fn.steps.some((_, at) => fills({ function: fn, at }) && hasShortTtl({ function: fn, at })));
 }
 
 /** Whether the cache's entries expire, or are shared between nodes. */
-export function expires(code: Code, name: string): Answer {
-  const use = code.moduleNamed(name)?.uses.find(({ module }) => usedCaches.includes(module));
+export function expiresOrIsShared(code: Code, name: string): ConditionAnswer {
+  const use = code.moduleNamed(name)?.uses.find(({ module }) => cachesDefinedByUse.includes(module));
   if (use && !isLocalCache(use.module, use.options.adapter))
     return { holds: true, because: 'Its adapter shares entries between nodes, or may do so.' };
   if (isRouted(code, name)) return { holds: true, because: 'Its router sends each change to the node that owns the key.' };
@@ -244,16 +263,21 @@ export function expires(code: Code, name: string): Answer {
 }
 
 /** Whether the cache stores no database results. */
-export function holdsNoRows(code: Code, name: string): Answer {
-  return contentsOf(code, name).holdsRows ? { holds: false } : { holds: true, because: 'It stores no database results.' };
+export function holdsNoRows(code: Code, name: string): ConditionAnswer {
+  return cacheContentsOf(code, name).holdsRows ? { holds: false } : { holds: true, because: 'It stores no database results.' };
 }
 
-export const rowsRead: ReadonlySet<Doing> = new Set(['reads rows']);
+export const rowReadEffects: ReadonlySet<LibraryEffect> = new Set(['reads rows']);
 
 /**
  * Returns the calls whose results flow into `term`, each with its enclosing function. Follows parameters and messages up to the callers.
  */
-export function sourcesOf(code: Code, site: CallSite, term: Term | undefined, hops = 3): readonly { calls: string; function: Summary }[] {
+export function sourceCallsOf(
+  code: Code,
+  site: CallSite,
+  term: Term | undefined,
+  hops = 3,
+): readonly { calls: string; function: Summary }[] {
   const passed = (caller: CallSite, parameter: number) => {
     const isSent = libraryOf(code, stepAt(caller))?.callback !== undefined;
     return { site: caller, from: stepAt(caller).args[isSent ? parameter + 1 : parameter]?.from ?? [] };
@@ -266,48 +290,52 @@ export function sourcesOf(code: Code, site: CallSite, term: Term | undefined, ho
 }
 
 /** Whether other nodes also update their copy: on a message that each receives, by a remote call, or on a timer. */
-export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch[]): Answer {
+export function isRenewedElsewhere(code: Code, name: string, by?: readonly CacheAccess[]): ConditionAnswer {
   const unread = filesNaming(code, name).find(({ broken }) => broken);
   if (unread) return { holds: true, because: `${unread.path} names the cache and does not parse.` };
-  const cache = contentsOf(code, name);
+  const cache = cacheContentsOf(code, name);
   for (const touch of by ?? cache.touches.filter(isChange)) {
-    const at = fillsByItself(touch) ? undefined : heardFrom(code, touch, cache);
+    const at = fillsOnMiss(touch) ? undefined : refreshTriggerOf(code, touch, cache);
     if (at) return { holds: true, because: 'Other nodes refresh it here.', at };
   }
   return { holds: false };
 }
 
-const remote: ReadonlySet<Doing> = new Set(['runs on other nodes']);
+const remoteCallEffects: ReadonlySet<LibraryEffect> = new Set(['runs on other nodes']);
 
-function heardFrom(code: Code, touch: Touch, cache: Contents): CallSite | undefined {
+function refreshTriggerOf(code: Code, touch: CacheAccess, cache: CacheContents): CallSite | undefined {
   const stopAt = (site: CallSite): boolean | undefined => {
     const { function: fn } = site;
     const call = stepAt(site);
-    if (libraryOf(code, call)?.does === 'runs on other nodes' || call.under.some((calls) => does(code, { calls }, remote))) return true;
+    if (
+      libraryOf(code, call)?.does === 'runs on other nodes' ||
+      call.under.some((calls) => leadsToEffect(code, { calls }, remoteCallEffects))
+    )
+      return true;
     // Filling on a miss is no refresh.
     if (touch.does === 'fills cache' && cache.readers.has(fn)) return false;
     if (fn.name !== 'handle_info' || fn.arity !== 2) return undefined;
     // A page or a channel is open only on the node of its user.
     const isEverywhere = lifetimeOf({ kind: 'callback', function: fn, through: [] }) === undefined;
-    return isEverywhere && hears(code, fn, fn.heads[call.clause]?.[0], touch.does === 'clears cache' && !cache.refills);
+    return isEverywhere && isExternalOrPeriodic(code, fn, fn.heads[call.clause]?.[0], touch.does === 'clears cache' && !cache.refills);
   };
-  return someWay<CallSite>(touch, { ...inProject(code), stopAt, limits: { functions: maxFunctions } }).found;
+  return someCallPath<CallSite>(touch, { ...projectCallers(code), stopAt, limits: { functions: maxFunctions } }).found;
 }
 
 /** Whether the message may come from another process or, unless `onlyClears`, from the process's own timer. */
-function hears(code: Code, fn: Summary, message: string | undefined, onlyClears: boolean): boolean {
+function isExternalOrPeriodic(code: Code, fn: Summary, message: string | undefined, onlyClears: boolean): boolean {
   const sent = message === undefined ? undefined : messagesToItself(code, fn.module).get(message);
   return !sent || (sent.has('repeats') && !onlyClears);
 }
 
-const ownMessages = onceForName<ReadonlyMap<string, ReadonlySet<Doing>>>();
+const selfMessagesMemo = onceForName<ReadonlyMap<string, ReadonlySet<LibraryEffect>>>();
 
 /** Returns the constants that a module passes to sends and timers, which are assumed to be messages to itself. */
-export const messagesToItself = (code: Code, module: string): ReadonlyMap<string, ReadonlySet<Doing>> =>
-  ownMessages(code, module, () => sentToItself(code, module));
+export const messagesToItself = (code: Code, module: string): ReadonlyMap<string, ReadonlySet<LibraryEffect>> =>
+  selfMessagesMemo(code, module, () => findMessagesToItself(code, module));
 
-function sentToItself(code: Code, module: string): ReadonlyMap<string, ReadonlySet<Doing>> {
-  const sent = new Map<string, Set<Doing>>();
+function findMessagesToItself(code: Code, module: string): ReadonlyMap<string, ReadonlySet<LibraryEffect>> {
+  const sent = new Map<string, Set<LibraryEffect>>();
   for (const step of stepsIn(code, module)) {
     const what = libraryOf(code, step)?.does;
     if (what !== 'sends' && what !== 'repeats') continue;
@@ -316,34 +344,35 @@ function sentToItself(code: Code, module: string): ReadonlyMap<string, ReadonlyS
   return sent;
 }
 
-const rowsWritten: ReadonlySet<Doing> = new Set(['changes rows', 'inserts rows']);
-const rowsChanged: ReadonlySet<Doing> = new Set(['changes rows']);
+const rowWriteEffects: ReadonlySet<LibraryEffect> = new Set(['changes rows', 'inserts rows']);
+const rowChangeEffects: ReadonlySet<LibraryEffect> = new Set(['changes rows']);
 
-interface Write extends CallSite {
+interface RowWrite extends CallSite {
   /** The schemas whose rows may be written. */
   readonly schemas: readonly string[];
   readonly onlyInserts: boolean;
 }
 
-const writes = onceForSummary<readonly Write[]>();
+const rowWritesMemo = onceForSummary<readonly RowWrite[]>();
 
 /** The calls in a function that write rows, themselves or through other functions. */
-function writesIn(code: Code, fn: Summary): readonly Write[] {
-  return fn.steps.flatMap((step, at): Write[] => {
-    if (!does(code, step, rowsWritten, 2)) return [];
-    const called = [...schemasOf(code, step, rowsWritten)];
+function writesIn(code: Code, fn: Summary): readonly RowWrite[] {
+  return fn.steps.flatMap((step, at): RowWrite[] => {
+    if (!leadsToEffect(code, step, rowWriteEffects, 2)) return [];
+    const called = [...schemasOf(code, step, rowWriteEffects)];
     const here = called.length > 0 ? called : schemasNamed(code, fn.names);
     // `user |> change(name: name) |> Repo.update()` names no schema, so fall back to all schemas that the module mentions.
     const schemas = here.length > 0 ? here : code.functionsOf(fn.module).flatMap((each) => schemasNamed(code, each.names));
-    return [{ function: fn, at, schemas, onlyInserts: !does(code, step, rowsChanged, 2) }];
+    return [{ function: fn, at, schemas, onlyInserts: !leadsToEffect(code, step, rowChangeEffects, 2) }];
   });
 }
 
 /** The timer on which every node runs this eviction. Keys that come from the database do not count: only the first node finds those rows. */
 function sweepTimerOf(code: Code, change: CallSite): CallSite | undefined {
-  const sources = stepAt(change).args.flatMap((term) => sourcesOf(code, change, term));
-  if (sources.some(({ calls }) => does(code, { calls }, rowsRead) || does(code, { calls }, rowsWritten))) return undefined;
-  return onEveryWayTo(code, change, (site) => {
+  const sources = stepAt(change).args.flatMap((term) => sourceCallsOf(code, change, term));
+  if (sources.some(({ calls }) => leadsToEffect(code, { calls }, rowReadEffects) || leadsToEffect(code, { calls }, rowWriteEffects)))
+    return undefined;
+  return findOnEveryCallPath(code, change, (site) => {
     const { behaviour, name, module, heads } = site.function;
     if (behaviour !== 'GenServer') return undefined;
     const message = heads[stepAt(site).clause]?.[0];
@@ -359,19 +388,19 @@ function sweepTimerOf(code: Code, change: CallSite): CallSite | undefined {
 /**
  * Whether the cache is changed without a write to a cached schema, in the same clause or a caller. Also holds for a sweep on every node.
  */
-export function changesAlone(code: Code, name: string, change: CallSite): Answer {
-  const { touches, readers, loaders, refills, fillers } = contentsOf(code, name);
-  const cached = new Set(fillers.flatMap((fn) => [...schemasIn(code, fn, rowsRead)]));
+export function changesWithoutRowWrite(code: Code, name: string, change: CallSite): ConditionAnswer {
+  const { touches, readers, loaders, refills, fillers } = cacheContentsOf(code, name);
+  const cached = new Set(fillers.flatMap((fn) => [...schemasIn(code, fn, rowReadEffects)]));
   const fills = touches.some((touch) => touch.function === change.function && touch.at === change.at && touch.does === 'fills cache');
   const writeBeside = (site: CallSite) =>
-    writes(code, site.function, '', () => writesIn(code, site.function)).find((write) => {
+    rowWritesMemo(code, site.function, '', () => writesIn(code, site.function)).find((write) => {
       // No other node has an entry for a new row: on a miss they read the database.
       if (write.at === site.at || (fills && refills && write.onlyInserts)) return false;
       return stepAt(write).clause === stepAt(site).clause && write.schemas.some((schema) => cached.has(schema));
     });
   // A fill after a lookup stores what was just read.
   const isRefill = ({ function: fn }: CallSite): boolean => fills && (readers.has(fn) || loaders.has(fn));
-  const site = someWayTo(code, change, (each) => (isRefill(each) ? false : writeBeside(each) !== undefined || undefined), 2);
+  const site = findOnSomeCallPath(code, change, (each) => (isRefill(each) ? false : writeBeside(each) !== undefined || undefined), 2);
   const at = site && writeBeside(site);
   const timer = at && !fills ? sweepTimerOf(code, change) : undefined;
   if (timer) return { holds: true, because: 'Every node prunes its own copy on this timer.', at: timer };

@@ -3,7 +3,7 @@
 import { ancestorsOf, enclosing, type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../elixir/ir';
 import { lockCalls, lockRequests } from '../../libraries/etcd';
-import { doesAny, libraryModuleOf, modulesThat, type Named } from '../../libraries/functions';
+import { type FunctionReference, hasAnyEffect, libraryModuleOf, modulesWithEffect } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import { guardsNothing, isLocalLock } from '../values/lock-arguments';
 import { isLogged } from '../values/logging';
@@ -22,8 +22,8 @@ export interface Lock {
 export const lockOf = (file: FileFacts, e: Expr): Lock | undefined => (e.kind === 'call' ? lockOfCall(file, e) : lockOfText(file, e));
 
 /** Whether the library function runs its callback under a lock, or in an isolating transaction. */
-export const isScopedLock = (call: Named): boolean =>
-  call.module === ':global' ? call.name === 'trans' : call.module !== ':ets' && doesAny(call, 'isolates');
+export const isScopedLock = (call: FunctionReference): boolean =>
+  call.module === ':global' ? call.name === 'trans' : call.module !== ':ets' && hasAnyEffect(call, 'isolates');
 
 function lockOfCall(file: FileFacts, call: Call): Lock | undefined {
   const [name, { module = '', args }] = [calledName(call), call];
@@ -31,17 +31,17 @@ function lockOfCall(file: FileFacts, call: Call): Lock | undefined {
   const keeper = module === ':global' ? (isLocalLock(file, call) ? 'node' : module) : isOfMnesia(name) ? 'mnesia' : 'library';
   if (isScopedLock(call)) return { keeper, form: 'scoped' };
   if (name === ':global.set_lock') return { keeper, form: 'held', waits: args.length < 3 || isAtom(args[2], 'infinity') };
-  if (doesAny(call, 'takes lock')) return { keeper, form: 'held', waits: call.name === 'await' };
+  if (hasAnyEffect(call, 'takes lock')) return { keeper, form: 'held', waits: call.name === 'await' };
   if (lockCalls.test(name)) return { keeper: 'service', form: 'held' };
   // If its result is ignored, `insert_new` only sets a default.
   if (name === ':ets.insert_new') return isResultUsed(file, call) ? { keeper: 'node', form: 'held' } : undefined;
   const hasNx = call.name.startsWith('set') && /Redi[sx]|Valkey/.test(module) && isAtom(keywordValue(args.at(-1), 'nx'), 'true');
   if (hasNx || /^set_?nx!?$/.test(call.name)) return { keeper: 'redis', form: 'held' };
   const isAdvisory = /^(?:pg_)?(?:try_)?advisory_(?:xact_)?lock[!?]?$/.test(call.name);
-  return isAdvisory && modulesThat('reads rows').includes(libraryModuleOf(module)) ? advisory(call.name) : undefined;
+  return isAdvisory && modulesWithEffect('reads rows').includes(libraryModuleOf(module)) ? advisoryLockOf(call.name) : undefined;
 }
 
-const advisory = (text: string): Lock => ({
+const advisoryLockOf = (text: string): Lock => ({
   keeper: /_xact_/i.test(text) ? 'transaction' : 'session',
   form: 'held',
   waits: /\b(?:pg_)?advisory/i.test(text),
@@ -53,11 +53,11 @@ const lockWords = /lock|FOR[ _]|ISOLATION|NX\b|WATCH|exclusive|acquire=|coordina
 function lockOfText(file: FileFacts, e: Expr): Lock | undefined {
   const text = /^(?:string|charlist|sigil|quote|atom)$/.test(e.kind) ? textOf(file, e.range) : '';
   const lock = lockWords.test(text) ? lockOfCommand(file, e, text) : undefined;
-  return lock && !isForPeople(file, e) && !isMatched(file, e) ? lock : undefined;
+  return lock && !isLogOrErrorMessage(file, e) && !isOnlyCompared(file, e) ? lock : undefined;
 }
 
 function lockOfCommand(file: FileFacts, e: Expr, text: string): Lock | undefined {
-  if (/\bpg_(?:try_)?advisory_(?:(?:xact_)?lock|#\{)|\bSELECT GET_LOCK\(|\bsp_getapplock\b/i.test(text)) return advisory(text);
+  if (/\bpg_(?:try_)?advisory_(?:(?:xact_)?lock|#\{)|\bSELECT GET_LOCK\(|\bsp_getapplock\b/i.test(text)) return advisoryLockOf(text);
   if (e.kind === 'quote') return undefined;
   if (lockRequests.test(text)) return { keeper: 'service', form: 'held' };
   if (setsIfAbsent(file, e, text) && !ignoresReply(file, e)) return { keeper: 'redis', form: 'held' };
@@ -78,10 +78,10 @@ function locksRows(file: FileFacts, e: Expr, text: string): boolean {
   return endsQuery && (sql.startsWith('"FOR ') || (/\bSELECT\s/i.test(sql) && /\sFROM\s/i.test(sql)));
 }
 
-const isForPeople = (file: FileFacts, e: Expr): boolean => isLogged(file, e) || enclosing(file, e, 'call')?.name === 'raise';
+const isLogOrErrorMessage = (file: FileFacts, e: Expr): boolean => isLogged(file, e) || enclosing(file, e, 'call')?.name === 'raise';
 
 /** Whether the text is only compared against (in a pattern, guard or comparison) rather than sent as a command. */
-function isMatched(file: FileFacts, e: Expr): boolean {
+function isOnlyCompared(file: FileFacts, e: Expr): boolean {
   let inner = e;
   for (const outer of ancestorsOf(file, e)) {
     if (outer.kind === 'clause') return outer.body !== inner;
@@ -104,7 +104,7 @@ function ignoresReply(file: FileFacts, e: Expr): boolean {
 
 /** `SETNX` and `SET … NX`, as a list, a `~w` sigil, one string or a Lua script. */
 function setsIfAbsent(file: FileFacts, e: Expr, text: string): boolean {
-  if (e.kind === 'atom' || !/NX\b/i.test(text) || isOnlyNamed(file, e)) return false;
+  if (e.kind === 'atom' || !/NX\b/i.test(text) || isOnlyMentioned(file, e)) return false;
   if (/\bSETNX\b/i.test(text)) return true;
   if (!/\bNX\b/i.test(text)) return false;
   if (stringValue(e)?.toUpperCase() !== 'NX') return /\bSET\b/i.test(text) && /\bNX\b/.test(text.replace(/['"]nx['"]/g, ' NX '));
@@ -115,7 +115,7 @@ function setsIfAbsent(file: FileFacts, e: Expr, text: string): boolean {
 }
 
 /** Whether the command is only mentioned (in a list of command names, a map key or prose) rather than sent. */
-function isOnlyNamed(file: FileFacts, e: Expr): boolean {
+function isOnlyMentioned(file: FileFacts, e: Expr): boolean {
   const parent = parentOf(file, e);
   if (parent?.kind === 'pair' && parent.key === e) return true;
   const own = e.kind === 'sigil' ? e.text : (stringValue(e) ?? textOf(file, e.range).replace(/^["']+/, ''));

@@ -2,14 +2,14 @@
 
 import { ancestorsOf, collect, enclosing, exprsIn, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { doesAny, libraryFunctionOf, type Named, splitName } from '../../libraries/functions';
-import { calleesOf, runsElsewhere } from '../calls/call-graph';
+import { type FunctionReference, hasAnyEffect, libraryFunctionOf, splitName } from '../../libraries/functions';
+import { calleesOf, runsInOtherProcess } from '../calls/call-graph';
 import { gatherNamed } from '../summaries/descriptions';
 import { type Code, onceInCode } from '../summaries/project-code';
-import { plain, type Step, type Summary } from '../summaries/summary';
+import { type Step, type Summary, utilityModules } from '../summaries/summary';
 import { usesOfPattern } from '../values/bindings';
 import { definitionOf } from '../values/data-flow';
-import { type Asked, backingOf } from './backing';
+import { backingOf, type CallTarget } from './backing';
 import { lockOf } from './lock-operations';
 import { queryOf } from './queries';
 
@@ -23,7 +23,7 @@ import { queryOf } from './queries';
 export type LockKind = 'held' | 'scoped' | 'mnesia' | 'optimistic' | 'release';
 
 /** A prefilter for the text of functions that take a lock. */
-const lockText = /lock|mutex|trans|isolat|activity|insert_new|FOR (?:NO KEY )?UPDATE|"(?:WATCH|(?:SET)?NX)"|:exclusive/i;
+const lockPrefilter = /lock|mutex|trans|isolat|activity|insert_new|FOR (?:NO KEY )?UPDATE|"(?:WATCH|(?:SET)?NX)"|:exclusive/i;
 
 export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
   if (e.kind === 'try') return e.after && 'release';
@@ -39,12 +39,12 @@ export function transactionAround(file: FileFacts, e: Expr): Expr | undefined {
   return [e, ...uses].flatMap((at) => [...ancestorsOf(file, at)]).find((above) => above.kind === 'call' && isTransaction(above));
 }
 
-const isTransaction = (call: Named): boolean => doesAny(call, 'transaction') && !libraryFunctionOf(call)?.deferred;
+const isTransaction = (call: FunctionReference): boolean => hasAnyEffect(call, 'transaction') && !libraryFunctionOf(call)?.deferred;
 
 export const isInTransaction = ({ under }: Step): boolean => under.some((name) => isTransaction(splitName(name)));
 
 /** The schema whose rows a lock is limited to. Empty for any other lock, and where the query does not show one. */
-export function scopeOf(file: FileFacts, lock: Expr): string {
+export function lockScopeOf(file: FileFacts, lock: Expr): string {
   const call = enclosing(file, lock, 'call');
   const query = call && /^(?:from|lock)$/.test(call.name) ? queryOf(file, call) : undefined;
   return (query?.isSeen && query.schema) || '';
@@ -61,7 +61,7 @@ const locksIn = (file: FileFacts) =>
         arity,
         clause: clauses.indexOf(own),
         kind,
-        scope: scopeOf(file, e),
+        scope: lockScopeOf(file, e),
         until: transactionAround(file, e)?.range.end,
         range: e.kind === 'call' ? e.callee : e.range,
       };
@@ -72,27 +72,27 @@ const locksIn = (file: FileFacts) =>
 export const locksOf = (code: Code, { module, name, arity }: Summary) =>
   gatherNamed(code, `${module}.${name}`, locksIn).filter((lock) => lock.arity === arity);
 
-const known = onceInCode<string, readonly string[]>();
+const lockScopesMemo = onceInCode<string, readonly string[]>();
 
 /**
  * Returns the scopes of the locks of these kinds that the callee takes, within `hops` further calls. A `held` lock must outlast the call,
  * unless `kinds` also includes `scoped`.
  */
-export function locksBehind(code: Code, call: Asked, kinds: readonly LockKind[], hops = 2): readonly string[] {
+export function locksBehind(code: Code, call: CallTarget, kinds: readonly LockKind[], hops = 2): readonly string[] {
   const { module } = splitName(call.calls);
-  if (plain.has(module) || (module !== '' && !code.mayReach(call.calls, lockText, hops))) return [];
+  if (utilityModules.has(module) || (module !== '' && !code.mayReach(call.calls, lockPrefilter, hops))) return [];
   const mustOutlast = kinds.includes('held') && !kinds.includes('scoped');
-  const goesOn = (step: Step): boolean => hops > 0 && !runsElsewhere(step) && !(mustOutlast && isInTransaction(step));
+  const goesOn = (step: Step): boolean => hops > 0 && !runsInOtherProcess(step) && !(mustOutlast && isInTransaction(step));
   const scopesIn = (fn: Summary) => [
     ...locksOf(code, fn).flatMap(({ kind, until, scope }) => (kinds.includes(kind) && !(until && mustOutlast) ? scope : [])),
     ...fn.steps.filter(goesOn).flatMap((step) => locksBehind(code, step, kinds, hops - 1)),
   ];
   const key = `${module === '' ? call.within : ''} ${call.calls}/${call.arity} ${kinds} ${hops}`;
-  return known(code, key, () => [...new Set(calleesOf(code, call).flatMap(scopesIn))]);
+  return lockScopesMemo(code, key, () => [...new Set(calleesOf(code, call).flatMap(scopesIn))]);
 }
 
 /** Whether a project function runs its callback under a lock, including one implemented by a server of the project. */
-export function runsUnderLock(code: Code, runner: Asked, isDirty: boolean): boolean {
+export function runsUnderLock(code: Code, runner: CallTarget, isDirty: boolean): boolean {
   if (locksBehind(code, runner, isDirty ? ['held', 'scoped'] : ['held', 'scoped', 'mnesia']).length > 0) return true;
   return calleesOf(code, runner).some(
     (fn) =>

@@ -5,7 +5,7 @@ import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import { contains } from '../../text/positions';
 import { callSiteOf, summaryAround } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
-import { plain } from '../summaries/summary';
+import { utilityModules } from '../summaries/summary';
 import {
   branchEndsOf,
   definitionOf,
@@ -36,10 +36,10 @@ export interface LostUpdate {
   readonly write: StoreAccess & { readonly value: Expr };
 }
 
-export type Api = readonly StoreAccess[];
+export type StoreAccesses = readonly StoreAccess[];
 
 /** Pairs each write with an earlier read of the same store and key in its clause, from which the written value is computed. */
-export function lostUpdates(file: FileFacts, api: Api): readonly LostUpdate[] {
+export function lostUpdates(file: FileFacts, api: StoreAccesses): readonly LostUpdate[] {
   const reads = groupBy(api, ({ call, value }) => (value ? undefined : functionClauseOf(file, call)));
   return api.flatMap(({ value, ...write }) => {
     const clause = functionClauseOf(file, write.call);
@@ -54,10 +54,10 @@ export function lostUpdates(file: FileFacts, api: Api): readonly LostUpdate[] {
 /** Whether each node has a server that writes the same data by this call. */
 export function isWrittenByEveryNode(code: Code, file: FileFacts, write: Call): boolean {
   const site = callSiteOf(file, write);
-  return site !== undefined && writerOnEveryNode(code, site) !== undefined && !namesThisNode(file, write);
+  return site !== undefined && writerOnEveryNode(code, site) !== undefined && !dependsOnThisNode(file, write);
 }
 
-export const namesThisNode = (file: FileFacts, write: Call): boolean =>
+export const dependsOnThisNode = (file: FileFacts, write: Call): boolean =>
   [...dependenciesOf(file, write)].some((e) => e.kind === 'call' && mayComeFrom(file, e, 'this-node'));
 
 /** Whether the value modifies the result of `read`, rather than being that result, a part of it, or a default for it. */
@@ -90,7 +90,7 @@ const updatesWithSum = (e: Expr): boolean =>
 const isSum = (e: Expr): boolean =>
   e.kind === 'binary'
     ? /^[-+]$/.test(e.operator)
-    : e.kind === 'call' && /^(?:add|sub|subtract|[-+])!?$/.test(e.name) && (plain.has(e.module ?? '') || e.module === 'Money');
+    : e.kind === 'call' && /^(?:add|sub|subtract|[-+])!?$/.test(e.name) && (utilityModules.has(e.module ?? '') || e.module === 'Money');
 
 function samePlace(file: FileFacts, a: StoreAccess, b: StoreAccess): boolean {
   return sameOrAbsent(file, a.store, b.store) && sameOrAbsent(file, a.key, b.key);

@@ -4,27 +4,27 @@ import { collect, type FileFacts, functionClauseOf, parentOf } from '../../elixi
 import { type Call, descendants, type Expr, isVariable, onlyClauseOf, tagOf } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Code } from '../summaries/project-code';
-import { plain } from '../summaries/summary';
+import { utilityModules } from '../summaries/summary';
 import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
 import { mayComeFrom } from '../values/origins';
 import { isStatement, patternsAt } from '../values/result-branches';
 import { isArgumentOf } from './agent-updates';
 import { backingOf, readsStore } from './backing';
 import { changesValue, isSumOf, type LostUpdate, sameOrAbsent, sumsOf } from './lost-updates';
-import { nounOfRead, nounOfWrite, type Operation, operationsOf } from './operations';
+import { nounOfRead, nounOfWrite, operationsOf, type StoreOperation } from './operations';
 
-export interface NamedUpdate extends LostUpdate {
-  readonly reading: Operation;
-  readonly writing: Operation;
+export interface AccessorUpdate extends LostUpdate {
+  readonly reading: StoreOperation;
+  readonly writing: StoreOperation;
   /** The arguments of the write before the value. */
   readonly place: readonly Expr[];
   /** Another argument that comes from the read, as the expected value or version of a compare-and-set does. */
   readonly expected: Expr | undefined;
 }
 
-export const isNamed = (update: LostUpdate): update is NamedUpdate => 'writing' in update;
+export const isAccessorUpdate = (update: LostUpdate): update is AccessorUpdate => 'writing' in update;
 
-export function namedUpdates(code: Code, file: FileFacts): readonly NamedUpdate[] {
+export function accessorLostUpdates(code: Code, file: FileFacts): readonly AccessorUpdate[] {
   return collect(
     collect([...file.calls.values()], (calls) => calls),
     (call) => {
@@ -36,7 +36,7 @@ export function namedUpdates(code: Code, file: FileFacts): readonly NamedUpdate[
   );
 }
 
-function updatesBy(file: FileFacts, writing: Operation): readonly NamedUpdate[] {
+function updatesBy(file: FileFacts, writing: StoreOperation): readonly AccessorUpdate[] {
   // The row of a table holds its key.
   const row = /^:d?ets$/.test(writing.module) ? writing.args[1] : undefined;
   const args = row?.kind === 'tuple' ? [...writing.args.slice(0, 1), ...row.items] : writing.args;
@@ -47,7 +47,7 @@ function updatesBy(file: FileFacts, writing: Operation): readonly NamedUpdate[] 
     return reads.flatMap((reading) => {
       if (!value || !isSameStore(file, reading, writing) || !isSamePlace(file, reading, place, value)) return [];
       const expected = row ? undefined : args.find((other) => other !== given && dependsOn(file, other, reading.call));
-      if (!changesValue(file, value, reading.call) || !isSameThing(reading, writing, isSumOf(file, value, reading.call))) return [];
+      if (!changesValue(file, value, reading.call) || !isAccessorPair(reading, writing, isSumOf(file, value, reading.call))) return [];
       // In `Counter.set(pid, n)` the process is the store, not a key of its own.
       const isServer = place.length === 1 && isVariable(place[0], 'pid');
       const store = writing.target ?? (place.length > 1 || isServer ? place[0] : undefined);
@@ -64,7 +64,7 @@ function updatesBy(file: FileFacts, writing: Operation): readonly NamedUpdate[] 
   });
 }
 
-const keyOfRecord = ({ via, args }: Operation): Expr | undefined => (via === 'function' ? args[0] : undefined);
+const keyOfRecord = ({ via, args }: StoreOperation): Expr | undefined => (via === 'function' ? args[0] : undefined);
 
 /** Returns the value that an argument writes. Undefined for a function that uses its parameter, which is an atomic update. */
 function writtenValue(file: FileFacts, given: Expr): Expr | undefined {
@@ -73,13 +73,13 @@ function writtenValue(file: FileFacts, given: Expr): Expr | undefined {
   return [...descendants(clause.body)].some((e) => isArgumentOf(file, e, clause)) ? undefined : clause.body;
 }
 
-const isSameStore = (file: FileFacts, a: Operation, b: Operation): boolean =>
+const isSameStore = (file: FileFacts, a: StoreOperation, b: StoreOperation): boolean =>
   a.via === b.via && a.module === b.module && sameOrAbsent(file, a.target, b.target);
 
 /**
  * Whether the read has the write's store and key. A default or options may follow the key, and a record saved whole contains its own key.
  */
-function isSamePlace(file: FileFacts, { via, name, args, call }: Operation, place: readonly Expr[], value: Expr): boolean {
+function isSamePlace(file: FileFacts, { via, name, args, call }: StoreOperation, place: readonly Expr[], value: Expr): boolean {
   if (via === 'raft' && name === 'query') return true;
   if (!place.every((key, at) => sameOrAbsent(file, key, args[at]))) return false;
   const [extra, ...more] = args.slice(place.length);
@@ -88,7 +88,7 @@ function isSamePlace(file: FileFacts, { via, name, args, call }: Operation, plac
   if (place.length > 0)
     return !/^(?:variable|field|string)$/.test(extra.kind) || (extra.kind === 'variable' && /default|opt/.test(extra.name));
   const record = definitionOf(file, value);
-  const isUpdate = record.kind === 'call' && plain.has(record.module ?? '') && /^(?:put|update)/.test(record.name);
+  const isUpdate = record.kind === 'call' && utilityModules.has(record.module ?? '') && /^(?:put|update)/.test(record.name);
   const changed = record.kind === 'map' ? record.base : isUpdate && record.args[0];
   return !!changed && dependsOn(file, changed, call) && isSumOf(file, value, call);
 }
@@ -97,7 +97,7 @@ function isSamePlace(file: FileFacts, { via, name, args, call }: Operation, plac
  * Whether the names form a getter and setter pair, such as `get_balance` or `balance` with `set_balance`. A bare verb pairs with any noun
  * only for a sum. `update` always needs a sum, since it may change only other fields.
  */
-function isSameThing(reading: Operation, writing: Operation, isSum: boolean): boolean {
+function isAccessorPair(reading: StoreOperation, writing: StoreOperation, isSum: boolean): boolean {
   const [read, written] = [nounOfRead(reading.name), nounOfWrite(writing.name)];
   if (nounOfWrite(reading.name) !== undefined || (writing.name.startsWith('update') && !isSum)) return false;
   if (/(?:^|_)(?:if|new|unless|cas|version)(?:_|$)/.test(written ?? '')) return false;
@@ -105,13 +105,13 @@ function isSameThing(reading: Operation, writing: Operation, isSum: boolean): bo
 }
 
 /** Whether only a sum in an inlined helper pairs a getter with an inlined setter whose name does not match. Only inlined ranges have `text`. */
-export function isPairedByHelper(file: FileFacts, { reading, writing, write }: NamedUpdate): boolean {
-  if (!writing.named || isSameThing(reading, writing, false)) return false;
+export function isPairedByHelper(file: FileFacts, { reading, writing, write }: AccessorUpdate): boolean {
+  if (!writing.named || isAccessorPair(reading, writing, false)) return false;
   return [...sumsOf(file, write.value, reading.call)].every(({ range }) => range.text !== undefined);
 }
 
 /** Whether other processes see the write. */
-function isShared(code: Code, file: FileFacts, { reading, writing, place, write }: NamedUpdate): boolean {
+function isShared(code: Code, file: FileFacts, { reading, writing, place, write }: AccessorUpdate): boolean {
   const { via, module, named: call = writing.call } = writing;
   if (via !== 'function') return true;
   const isSum = isSumOf(file, write.value, reading.call);
@@ -124,7 +124,7 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   if (!readsStore(code, getter)) return false;
   const [first] = place;
   const isUnseen = [...backingOf(code, getter)].every((kind) => kind === 'unknown');
-  if (isUnseen && first && isStruct(first) && !isCalledForEffect(file, write.call) && !storeNames.test(module)) return false;
+  if (isUnseen && first && isFrameworkStruct(first) && !isCalledForEffect(file, write.call) && !storeNamePattern.test(module)) return false;
   if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
   const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
   const isHandedIn = write.store !== undefined && mayComeFrom(file, write.store, 'parameter', 'field');
@@ -133,16 +133,16 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   if (backing.has('table')) return !isHandedIn;
   if (backing.has('private') || !backing.has('unknown') || (isHandedIn && !isSum)) return false;
   // An Erlang module that the library tables do not describe is assumed to hold per-process data or settings.
-  if (module.startsWith(':') || (!first && !isSum && !storeNames.test(module) && nounOfWrite(writing.name) !== '')) return false;
+  if (module.startsWith(':') || (!first && !isSum && !storeNamePattern.test(module) && nounOfWrite(writing.name) !== '')) return false;
   if (!first || /^(?:atom|alias|attribute|string|tuple)$/.test(first.kind) || isCalledForEffect(file, write.call)) return true;
   if (isConsumed(file, write.call)) return false;
-  return storeNames.test(module) || /^(?:write|store|save|persist)/.test(call.name) || (place.length === 1 && module !== '');
+  return storeNamePattern.test(module) || /^(?:write|store|save|persist)/.test(call.name) || (place.length === 1 && module !== '');
 }
 
 /** The structs of Plug, Phoenix and Ecto, by their usual names. Their setters return a new version. */
-const isStruct = (e: Expr): boolean => e.kind === 'variable' && /^(?:conn|assigns|changeset)$/.test(e.name);
+const isFrameworkStruct = (e: Expr): boolean => e.kind === 'variable' && /^(?:conn|assigns|changeset)$/.test(e.name);
 
-const storeNames = /(?:Store|Storage|Cache|KV|Kv|DB|Redis|Server|Backend|Client)$|store|storage|cache|backend/;
+const storeNamePattern = /(?:Store|Storage|Cache|KV|Kv|DB|Redis|Server|Backend|Client)$|store|storage|cache|backend/;
 
 /** Matches `cache = Cache.put(cache, key, value)`, which updates an immutable data structure rather than a shared store. */
 function isRebound(file: FileFacts, call: Call, container: Expr): boolean {

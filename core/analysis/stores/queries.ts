@@ -7,13 +7,13 @@ import { defineFlow } from '../solver/flow';
 import type { Code } from '../summaries/project-code';
 import { calledFunction } from '../values/data-flow';
 import { parameterAt } from '../values/flow/backward';
-import { each } from '../values/flow/parts';
+import { withPath } from '../values/flow/parts';
 
 /**
  * Traces a query to its schema and filters. A remote function's code may be unavailable, so the schema is also guessed from its module
  * (path `maker`) and its first argument (path `guess`).
  */
-const origins = defineFlow<{ schema?: string | undefined; isGuess?: boolean; columns?: readonly string[] }>('schemas and columns', {
+const querySchemaFlow = defineFlow<{ schema?: string | undefined; isGuess?: boolean; columns?: readonly string[] }>('schemas and columns', {
   crosses: ['result', 'caller'],
   stopAt: (file, e, [part]) => part === 'guess' && parameterAt(file, e) !== undefined,
   from(_file, e, [part]) {
@@ -25,11 +25,11 @@ const origins = defineFlow<{ schema?: string | undefined; isGuess?: boolean; col
   through(file, e, path) {
     if (e.kind === 'binary' && e.operator === 'in') return [[e.right, path]];
     if (e.kind !== 'call' || calledFunction(file, e) || (e.module && !schemaKeepers.test(e.module))) return undefined;
-    return e.name.endsWith('assoc') && !/^(?:put|cast)_/.test(e.name) ? [] : [...each([e.args[0]], path), [e, ['filter']]];
+    return e.name.endsWith('assoc') && !/^(?:put|cast)_/.test(e.name) ? [] : [...withPath([e.args[0]], path), [e, ['filter']]];
   },
   besides(file, e, [part = 'guess']) {
     const isRemote = e.kind === 'call' && !calledFunction(file, e) && e.module && e.module !== 'Kernel' && !schemaKeepers.test(e.module);
-    return isRemote && e.name !== 'build_assoc' && part === 'guess' ? [[e, ['maker']], ...each([e.args[0]], ['guess'])] : [];
+    return isRemote && e.name !== 'build_assoc' && part === 'guess' ? [[e, ['maker']], ...withPath([e.args[0]], ['guess'])] : [];
   },
 });
 
@@ -38,7 +38,7 @@ const origins = defineFlow<{ schema?: string | undefined; isGuess?: boolean; col
  * one table for equality.
  */
 export function queryOf(file: FileFacts, e: Expr | undefined, code?: Code) {
-  const found = e ? origins.into(file, e, code).sources.map((source) => source.found) : [];
+  const found = e ? querySchemaFlow.into(file, e, code).sources.map((source) => source.found) : [];
   const seen = found.flatMap(({ schema, isGuess }) => (schema && !isGuess ? schema : []));
   const columns = found.flatMap((source) => source.columns ?? []);
   return {

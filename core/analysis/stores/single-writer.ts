@@ -3,16 +3,25 @@
 import { collect, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { type Expr, tupleItems } from '../../elixir/ir';
 import { knownBehaviours } from '../../libraries/functions';
-import { type Answer, type CallSite, callersOfFunction, depth, placeOf, runsElsewhere, stepAt, stepsIn } from '../calls/call-graph';
-import { type Entry, entriesOf, entriesOfFunction, isInTask, lifetimeOf } from '../processes/entry-points';
+import {
+  type CallSite,
+  type ConditionAnswer,
+  callersOfFunction,
+  maxCallDepth,
+  placeOf,
+  runsInOtherProcess,
+  stepAt,
+  stepsIn,
+} from '../calls/call-graph';
+import { entryPointsOf, entryPointsOfFunction, isInTask, lifetimeOf, type ProcessEntryPoint } from '../processes/entry-points';
 import { type Instances, instancesOf } from '../processes/instances';
-import { everyWay, onEveryWayTo } from '../solver/ways';
+import { everyCallPath, findOnEveryCallPath } from '../solver/call-paths';
 import type { Code } from '../summaries/project-code';
 import type { Step, Summary } from '../summaries/summary';
 import { definitionOf } from '../values/data-flow';
-import { namesLease } from '../values/name-words';
+import { isLeaseName } from '../values/name-words';
 import { comesOnlyFrom } from '../values/origins';
-import { writesLike, writesOfField } from './accesses';
+import { writesOfField, writesOfSameKey } from './accesses';
 import { isSharedByNodes } from './backing';
 
 /** Whether the function is a test or benchmark helper that is compiled with the production code. */
@@ -20,12 +29,12 @@ export const isTestSupport = ({ module, path }: Summary): boolean =>
   /(?:^|\.)(?:Test(?:Support|Helpers?|Utils?)|Bench(?:marks?)?)(?:\.|$)/.test(module) || /test_support\//.test(path);
 
 /** Returns the production entry points that reach the call, also following dispatch through the project's own behaviours. */
-export const writersOf = (code: Code, call: CallSite): readonly Entry[] =>
-  entriesOf(code, call)
+export const productionEntryPointsOf = (code: Code, call: CallSite): readonly ProcessEntryPoint[] =>
+  entryPointsOf(code, call)
     .flatMap((entry) => dispatchersOf(code, entry))
     .filter(({ function: fn }) => !isTestSupport(fn) && !fn.path.endsWith('.exs'));
 
-export interface Written {
+export interface WriteTarget {
   readonly call: CallSite;
   /** The written field, if the write is to a database row. */
   readonly field?: string | undefined;
@@ -37,13 +46,13 @@ export interface Written {
 interface Server {
   readonly module: string;
   readonly instances: Instances | undefined;
-  readonly entries: readonly [Entry, ...Entry[]];
+  readonly entries: readonly [ProcessEntryPoint, ...ProcessEntryPoint[]];
 }
 
-function serverOf(code: Code, [first, ...others]: readonly Entry[]): Server | undefined {
+function soleServerOf(code: Code, [first, ...others]: readonly ProcessEntryPoint[]): Server | undefined {
   if (!first) return undefined;
   const { module } = first.function;
-  const isOwn = (entry: Entry): boolean => {
+  const isOwn = (entry: ProcessEntryPoint): boolean => {
     const { kind, function: fn } = entry;
     const isProcess = kind === 'callback' && knownBehaviours.get(fn.behaviour ?? '')?.isProcess && lifetimeOf(entry) === undefined;
     return fn.module === module && (isProcess === true || (kind === 'task' && fn.name === 'start_link'));
@@ -55,24 +64,28 @@ function serverOf(code: Code, [first, ...others]: readonly Entry[]): Server | un
  * Whether every production call chain starts at boot, in a server with a single instance, or in the server that owns the written key. For
  * data that nodes share, that server must be unique in the cluster.
  */
-export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written): Answer {
-  const all = writersOf(code, call);
+export function isRunByOneServer(code: Code, { call, field, isOfNode }: WriteTarget): ConditionAnswer {
+  const all = productionEntryPointsOf(code, call);
   const isShared = !isOfNode && isSharedByNodes(code, call);
   // Startup code counts for shared data, because nodes that boot together race for it.
-  const entries = isShared ? all : all.filter((entry) => !isBoot(entry));
+  const entries = isShared ? all : all.filter((entry) => !runsAtBoot(entry));
   if (entries.length === 0)
     return all.length > 0 ? { holds: true, because: 'Only application startup reaches this code.' } : { holds: false };
-  const registered = isShared ? undefined : onEveryWayTo(code, call, hasRegistered);
+  const registered = isShared ? undefined : findOnEveryCallPath(code, call, hasRegistered);
   if (registered) return { holds: true, because: 'Only a process that has registered its name gets here.', at: registered };
-  const lent = isShared ? undefined : onEveryWayTo(code, call, (site) => stepAt(site).under.at(-1) === ':sys.replace_state' || undefined);
+  const lent = isShared
+    ? undefined
+    : findOnEveryCallPath(code, call, (site) => stepAt(site).under.at(-1) === ':sys.replace_state' || undefined);
   if (lent) return { holds: true, because: 'This runs inside the server whose state is replaced.', at: lent };
-  const server = serverOf(code, entries);
+  const server = soleServerOf(code, entries);
   if (!server?.instances) return { holds: false };
   const { module, instances } = server;
   if (isShared && instances.per !== 'cluster') return { holds: false };
   if (instances.isKeyed && !entries.every((entry) => isKeyedByState(entry, call))) return { holds: false };
-  const others = !isShared ? [] : field === undefined ? writesLike(code, call) : writesOfField(code, field);
-  const other = others.find((site) => writersOf(code, site).some((entry) => entry.function.module !== module && !isBoot(entry)));
+  const others = !isShared ? [] : field === undefined ? writesOfSameKey(code, call) : writesOfField(code, field);
+  const other = others.find((site) =>
+    productionEntryPointsOf(code, site).some((entry) => entry.function.module !== module && !runsAtBoot(entry)),
+  );
   if (other) return { holds: false, shows: 'Another process writes it here.', at: other };
   const how = instances.isKeyed
     ? 'each of its processes writes its own key'
@@ -83,34 +96,34 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written)
 /** Whether the clause has already run `Process.register(self(), :name)`, which raises in every process but one. */
 function hasRegistered(site: CallSite): boolean | undefined {
   const own = stepAt(site);
-  if (runsElsewhere(own)) return false;
+  if (runsInOtherProcess(own)) return false;
   const registers = ({ calls, args: [pid, name], clause }: Step): boolean =>
     calls === 'Process.register' && clause === own.clause && pid?.from.length === 0 && name?.constant !== undefined;
   return site.function.steps.slice(0, site.at).some(registers) || undefined;
 }
 
 /** Returns the entry point if the call writes shared data and is run only by a server that has an instance on every node. */
-export function writerOnEveryNode(code: Code, call: CallSite): Entry | undefined {
-  const server = isSharedByNodes(code, call) ? serverOf(code, writersOf(code, call)) : undefined;
+export function writerOnEveryNode(code: Code, call: CallSite): ProcessEntryPoint | undefined {
+  const server = isSharedByNodes(code, call) ? soleServerOf(code, productionEntryPointsOf(code, call)) : undefined;
   return server?.instances?.per === 'node' ? server.entries[0] : undefined;
 }
 
 /** Whether the server calls something named like a lease, and so may be active on one node only. This only lowers the severity. */
-export const mayAskWhoLeads = (code: Code, { function: fn }: Entry): boolean =>
-  stepsIn(code, fn.module).some(({ calls }) => namesLease(calls));
+export const mayCheckLeadership = (code: Code, { function: fn }: ProcessEntryPoint): boolean =>
+  stepsIn(code, fn.module).some(({ calls }) => isLeaseName(calls));
 
 /** Whether every caller passes its own pid as the key. `key` is the index of that parameter. */
-export function isKeyedByCallers(code: Code, call: CallSite, key: number): Answer {
+export function isKeyedByCallers(code: Code, call: CallSite, key: number): ConditionAnswer {
   const start = { site: call, argument: -1 };
   const handedOn = ({ site, argument }: typeof start) => (argument < 0 ? key : stepAt(site).args[argument]?.parameter);
-  const { path, found } = everyWay(start, {
+  const { path, found } = everyCallPath(start, {
     callers: (callee) => callersOfFunction(code, callee.site.function).map((site) => ({ site, argument: handedOn(callee) ?? key })),
     stopAt(caller) {
       const { site, argument } = caller;
-      if (handedOn(caller) !== undefined) return caller !== start && runsElsewhere(stepAt(site)) ? false : undefined;
+      if (handedOn(caller) !== undefined) return caller !== start && runsInOtherProcess(stepAt(site)) ? false : undefined;
       return code.gatherIn(site.function.path, ownPidsIn).includes(`${placeOf(site).range.start} ${argument}`);
     },
-    limits: { hops: depth },
+    limits: { hops: maxCallDepth },
   });
   return found ? { holds: true, because: 'Every caller writes under its own pid.', at: (path.at(-2) ?? found).site } : { holds: false };
 }
@@ -125,11 +138,11 @@ const ownPidsIn = (file: FileFacts): readonly string[] =>
 /**
  * Whether the path runs from an `Application` callback. A path through a capture with parameters does not count: that handler runs later.
  */
-const isBoot = ({ kind, function: fn, through }: Entry): boolean =>
+const runsAtBoot = ({ kind, function: fn, through }: ProcessEntryPoint): boolean =>
   kind === 'callback' && fn.behaviour === 'Application' && through.map(stepAt).every(({ args, arity }) => args.length === arity);
 
 /** Whether an argument of the write before its value comes from the state, the last parameter of the callback. */
-function isKeyedByState({ function: fn, through }: Entry, write: CallSite): boolean {
+function isKeyedByState({ function: fn, through }: ProcessEntryPoint, write: CallSite): boolean {
   const { calls, args } = stepAt(write);
   // If the argument is a whole row or a command, it contains the key.
   let sources = [
@@ -143,15 +156,15 @@ function isKeyedByState({ function: fn, through }: Entry, write: CallSite): bool
 }
 
 /** For a callback of one of the project's own behaviours, the entries of the functions that call `module.callback(…)`. */
-function dispatchersOf(code: Code, entry: Entry): readonly Entry[] {
+function dispatchersOf(code: Code, entry: ProcessEntryPoint): readonly ProcessEntryPoint[] {
   const { kind, function: fn } = entry;
   if (kind !== 'uncalled' || !code.moduleNamed(fn.module)?.behaviours.some((name) => code.defines(name))) return [entry];
   const found = code
     .gather([fn.name], dynamicCalls)
     .filter(({ name, arity }) => name === fn.name && arity === fn.arity)
     .flatMap(({ within, isElsewhere }) =>
-      code.functionsNamed(within).flatMap((caller): readonly Entry[] => {
-        return isElsewhere ? [{ kind: 'task', function: caller, through: [] }] : entriesOfFunction(code, caller);
+      code.functionsNamed(within).flatMap((caller): readonly ProcessEntryPoint[] => {
+        return isElsewhere ? [{ kind: 'task', function: caller, through: [] }] : entryPointsOfFunction(code, caller);
       }),
     );
   // The arguments are not followed through the dispatch.

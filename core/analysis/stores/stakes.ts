@@ -3,29 +3,29 @@
 import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { splitName } from '../../libraries/functions';
-import type { Doing } from '../../libraries/library';
+import type { LibraryEffect } from '../../libraries/library';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSiteOf, does, maxFunctions, placeOf, stepAt, stepsIn } from '../calls/call-graph';
-import { entriesOf, lifetimeOf } from '../processes/entry-points';
+import { type CallSite, callSiteOf, leadsToEffect, maxFunctions, placeOf, stepAt, stepsIn } from '../calls/call-graph';
+import { entryPointsOf, lifetimeOf } from '../processes/entry-points';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
-import { plain } from '../summaries/summary';
+import { utilityModules } from '../summaries/summary';
 import { callBehind } from '../values/bindings';
 import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
 import { hasWord, wordsIn, wordsOf } from '../values/name-words';
-import { accessesLike, isSamePlace, isWrite } from './accesses';
+import { accessesOfSameKey, hasSameStoreAndKey, isWrite } from './accesses';
 import { isSumOf } from './lost-updates';
-import { privateModules } from './operations';
-import { decisionByField, type Fate, fateOf } from './value-fates';
+import { nonStoreModules } from './operations';
+import { decisionByField, usageOfResult, type ValueUsage } from './value-fates';
 
-export type Valuable = 'money' | 'payment' | 'stock' | 'tokens' | 'attempts' | 'ownership' | 'amount';
+export type ValuableKind = 'money' | 'payment' | 'stock' | 'tokens' | 'attempts' | 'ownership' | 'amount';
 
 export type Stake =
-  | { readonly kind: Valuable }
+  | { readonly kind: ValuableKind }
   /** `at` locates the evidence. */
   | { readonly kind: 'statistic' | 'copy'; readonly at: Place };
 
-const valuables: readonly (readonly [Valuable, RegExp])[] = [
+const valuableWordsByKind: readonly (readonly [ValuableKind, RegExp])[] = [
   ['money', /^(?:balances?|credits?|money|wallets?|funds|coins|cents|budget)$/],
   ['stock', /^(?:stocks?|inventory|seats)$/],
   ['tokens', /^tokens$/],
@@ -33,8 +33,8 @@ const valuables: readonly (readonly [Valuable, RegExp])[] = [
   ['ownership', /^(?:owner|holder|claimed|assignee)$/],
 ];
 
-export const valuableIn = (words: readonly string[]): Valuable | undefined =>
-  valuables.find(([, names]) => words.some((word) => names.test(word)))?.[0];
+export const valuableKindIn = (words: readonly string[]): ValuableKind | undefined =>
+  valuableWordsByKind.find(([, names]) => words.some((word) => names.test(word)))?.[0];
 
 const statisticWords = /^(?:stats|statistics?|metrics?|telemetry|analytics|histogram|latency|latencies|timings)$/;
 
@@ -44,14 +44,14 @@ const tallyWords = /^(?:total|lifetime|cumulative|input|output|prompt|completion
 /** Classifies a database field that `write` increments or decrements. */
 export function stakeOfField(code: Code, file: FileFacts, write: Call, field: string, isMoney: boolean): Stake | undefined {
   const words = wordsIn(field);
-  const named = valuableIn(words);
+  const named = valuableKindIn(words);
   const isTally = words.some((word) => tallyWords.test(word) || statisticWords.test(word) || (named === 'tokens' && word === 'used'));
   if (isTally && (named || isMoney) && words.length > 1 && !words.includes('balance') && !decisionByField(code, field))
     return { kind: 'statistic', at: { path: file.path, range: write.callee } };
   if (named === 'attempts' && recordsFailure(file, write) && !decisionByField(code, field)) return undefined;
   if (named || isMoney) return { kind: named ?? 'amount' };
   if (words.some((word) => /^(?:attempt|failed)$/.test(word)) && decisionByField(code, field)) return { kind: 'attempts' };
-  return isLimited(file, write, field) ? { kind: 'amount' } : undefined;
+  return isBoundedAmount(file, write, field) ? { kind: 'amount' } : undefined;
 }
 
 const supplyWords = /^(?:qty|quantity|available|remaining|hand|points)$/;
@@ -63,7 +63,7 @@ const recordsFailure = (file: FileFacts, write: Call): boolean =>
 /**
  * Whether the field is a bounded amount: the clause subtracts from a supply or a field it has checked, or compares it with another field.
  */
-function isLimited(file: FileFacts, write: Call, field: string): boolean {
+function isBoundedAmount(file: FileFacts, write: Call, field: string): boolean {
   const all = [...descendants(functionClauseOf(file, write)?.clause ?? write)];
   const isField = (e: Expr): boolean => (e.kind === 'field' || e.kind === 'variable') && e.name === field;
   const operations = all.flatMap((e) => (e.kind === 'binary' && (isField(e.left) || isField(e.right)) ? e : []));
@@ -77,11 +77,11 @@ function isLimited(file: FileFacts, write: Call, field: string): boolean {
 /** Classifies a value that is read from a store and written back. */
 export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Call, value: Expr | undefined): Stake | undefined {
   const words = wordsAround(file, read, write);
-  const valuable = valuableIn(words);
+  const valuable = valuableKindIn(words);
   const [reading, writing] = [callSiteOf(file, read), callSiteOf(file, write)];
   const kept = valuable && { kind: valuable };
   if (!reading || !writing || !value) return kept;
-  const accesses = accessesLike(code, reading);
+  const accesses = accessesOfSameKey(code, reading);
   const writes = [writing, ...accesses.filter(isWrite)];
   const isNamed = words.some((word) => statisticWords.test(word));
   const refill = reloadOf(code, file, value) ?? refillOf(code, reading, writing, accesses);
@@ -92,15 +92,15 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
   if (refill && !valuable) return { kind: 'copy', at: placeOf(refill) };
   if (!refill && !mayBeStatistic) return kept;
 
-  const readers = accesses.filter((other) => !isWrite(other) && !takesNoValue.test(lastPart(stepAt(other).calls)));
+  const readers = accesses.filter((other) => !isWrite(other) && !nonReadingFunction.test(lastPart(stepAt(other).calls)));
   // Too many readers to trace.
   if (readers.length > maxFunctions) return kept;
-  const own = fateOf(code, reading, writes);
-  const fates = readers.map((other): readonly [CallSite, Fate] => [other, fateOf(code, other, writes)]);
+  const own = usageOfResult(code, reading, writes);
+  const fates = readers.map((other): readonly [CallSite, ValueUsage] => [other, usageOfResult(code, other, writes)]);
   if (own.decides || fates.some(([, { decides }]) => decides)) return kept;
   if (refill) return { kind: 'copy', at: placeOf(refill) };
   const sinks = fates.flatMap(([other, { reported, shown }]) =>
-    isSamePlace(reading, other) || isWhole(other) ? (reported ?? shown ?? []) : [],
+    hasSameStoreAndKey(reading, other) || readsWholeStore(other) ? (reported ?? shown ?? []) : [],
   );
   // If one function both reads and writes, as `Redix.command` does, its other calls may concern any key.
   const sink = own.reported ?? (stepAt(reading).calls === stepAt(writing).calls ? undefined : sinks[0]);
@@ -113,10 +113,10 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
 const isTiming = (file: FileFacts, value: Expr): boolean =>
   [...dependenciesOf(file, value)].some((e) => e.kind === 'variable' && hasWord(e.name, /^(?:durations?|elapsed|latency|ms)$/));
 
-const takesNoValue = /^(?:new|del|dirty_delete|clear|start|stop|create|whereis|info|member|init|child_spec|wait|transaction)/;
+const nonReadingFunction = /^(?:new|del|dirty_delete|clear|start|stop|create|whereis|info|member|init|child_spec|wait|transaction)/;
 
 /** Whether the call reads across all keys of the store. */
-const isWhole = (site: CallSite): boolean =>
+const readsWholeStore = (site: CallSite): boolean =>
   /^(?:tab2list|to_map|to_list|all|select|match_object|foldl)$/.test(lastPart(stepAt(site).calls));
 
 /** Returns the words in the names of both calls, the read's constant arguments, the variables in between, and the function and module. */
@@ -135,48 +135,51 @@ function wordsAround(file: FileFacts, read: Call, write: Call): readonly string[
   return [...wordsOf(...between, ...constants), ...[...names, ...texts].flatMap((name) => wordsIn(name ?? ''))];
 }
 
-const rowsRead: ReadonlySet<Doing> = new Set(['reads rows']);
-const rowsWritten: ReadonlySet<Doing> = new Set(['changes rows', 'inserts rows']);
-const repeating: ReadonlySet<Doing> = new Set(['repeats']);
+const rowReadEffects: ReadonlySet<LibraryEffect> = new Set(['reads rows']);
+const rowWriteEffects: ReadonlySet<LibraryEffect> = new Set(['changes rows', 'inserts rows']);
+const timerEffects: ReadonlySet<LibraryEffect> = new Set(['repeats']);
 
 /** Returns the database query that produces the written value, if any. The old value then only selects what to load. */
 function reloadOf(code: Code, file: FileFacts, value: Expr): CallSite | undefined {
   const made = value.kind === 'call' ? value : callBehind(file, value);
-  const site = made && !plain.has(made.module ?? '') ? callSiteOf(file, made) : undefined;
-  return site && does(code, stepAt(site), rowsRead, 2) && !does(code, stepAt(site), rowsWritten, 2) ? site : undefined;
+  const site = made && !utilityModules.has(made.module ?? '') ? callSiteOf(file, made) : undefined;
+  return site && leadsToEffect(code, stepAt(site), rowReadEffects, 2) && !leadsToEffect(code, stepAt(site), rowWriteEffects, 2)
+    ? site
+    : undefined;
 }
 
 /** Returns a call that rebuilds the value: periodically, from the database on a miss, or from the database for a write-through cache. */
 function refillOf(code: Code, reading: CallSite, writing: CallSite, accesses: readonly CallSite[]): CallSite | undefined {
   // The store is the database itself.
-  if (does(code, stepAt(reading), rowsRead, 2) && does(code, stepAt(writing), rowsWritten, 2)) return undefined;
+  if (leadsToEffect(code, stepAt(reading), rowReadEffects, 2) && leadsToEffect(code, stepAt(writing), rowWriteEffects, 2)) return undefined;
   const read = stepAt(reading).calls;
   const store = splitName(read).module;
   const isWrittenThrough = (): boolean =>
-    writing.function.steps.some((step) => step !== stepAt(writing) && does(code, step, rowsWritten, 1));
+    writing.function.steps.some((step) => step !== stepAt(writing) && leadsToEffect(code, step, rowWriteEffects, 1));
   const isQuery = (calls: string): boolean =>
-    querying.test(calls) || does(code, { calls }, rowsRead, 2) || code.mayReach(calls, querying, 2);
+    repoQueryPattern.test(calls) || leadsToEffect(code, { calls }, rowReadEffects, 2) || code.mayReach(calls, repoQueryPattern, 2);
   return accesses.find((fill) => {
     const { calls, args } = stepAt(fill);
     const loads = /\.(?:fetch|get_or|get_lazy)\w*!?$/.test(calls);
     const sources = args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
-    if (!(loads || isWrite(fill)) || !isSamePlace(writing, fill) || sources.some((source) => splitName(source).module === store))
+    if (!(loads || isWrite(fill)) || !hasSameStoreAndKey(writing, fill) || sources.some((source) => splitName(source).module === store))
       return false;
     const isOnMiss = loads || (fill.function !== writing.function && fill.function.steps.some((step) => step.calls === read));
-    if (sources.some(isQuery)) return isOnMiss || isWrittenThrough() || isRepeated(code, fill);
+    if (sources.some(isQuery)) return isOnMiss || isWrittenThrough() || runsPeriodically(code, fill);
     const isElsewhere = (source: string): boolean => {
       const { module } = splitName(source);
-      return module !== fill.function.module && module !== writing.function.module && !privateModules.has(module) && module !== ':os';
+      return module !== fill.function.module && module !== writing.function.module && !nonStoreModules.has(module) && module !== ':os';
     };
-    return fill.function !== writing.function && sources.length > 0 && sources.every(isElsewhere) && isRepeated(code, fill);
+    return fill.function !== writing.function && sources.length > 0 && sources.every(isElsewhere) && runsPeriodically(code, fill);
   });
 }
 
-const querying = /Repo\.(?:aggregate|query)/;
+const repoQueryPattern = /Repo\.(?:aggregate|query)/;
 
-const isRepeated = (code: Code, site: CallSite): boolean =>
-  entriesOf(code, site).some(
+const runsPeriodically = (code: Code, site: CallSite): boolean =>
+  entryPointsOf(code, site).some(
     (entry) =>
       lifetimeOf(entry) === 'job' ||
-      (entry.function.name === 'handle_info' && stepsIn(code, entry.function.module).some((step) => does(code, step, repeating, 0))),
+      (entry.function.name === 'handle_info' &&
+        stepsIn(code, entry.function.module).some((step) => leadsToEffect(code, step, timerEffects, 0))),
   );

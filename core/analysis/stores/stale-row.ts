@@ -23,12 +23,12 @@ interface StaleRow {
 }
 
 /** A function's first use of a conflicting column, and whether the function reaches the update. */
-interface Way {
+interface RowUsage {
   readonly use: Line | undefined;
   readonly updates: boolean;
 }
 
-const mostHops = 5;
+const maxCallDepth = 5;
 
 /**
  * Returns the first use of one of the columns, or undefined if there is none or no path to the update is found. Callers that only pass the
@@ -42,7 +42,7 @@ export function firstUseOf(code: Code, { read, isArgument, columns, update }: St
   }
   const isAt = (file: FileFacts, call: Call, { path, line }: Line) => file.path === path && lineOf(file, call.callee.start).line === line;
 
-  function follow(file: FileFacts, holder: FunctionClause, sources: ReadonlySet<Expr>, hops: number): Way {
+  function follow(file: FileFacts, holder: FunctionClause, sources: ReadonlySet<Expr>, hops: number): RowUsage {
     const hasRow = (e: Expr) => [...dependenciesOf(file, e)].some((each) => sources.has(bindingOf(file, each)?.at ?? each));
     let use: Line | undefined;
     // Ids are in the order of evaluation.
@@ -68,7 +68,7 @@ export function firstUseOf(code: Code, { read, isArgument, columns, update }: St
   const holder = file && [...file.owners.values()].find((each) => isAround(file, each));
   if (!file || !holder) return undefined;
   const sources = isArgument ? holder.clause.patterns.flatMap(partsOf) : callsIn(file, holder).filter((call) => isAt(file, call, read));
-  const { use, updates } = follow(file, holder, new Set(sources), mostHops);
+  const { use, updates } = follow(file, holder, new Set(sources), maxCallDepth);
   return updates ? use : undefined;
 }
 

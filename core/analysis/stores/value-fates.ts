@@ -4,16 +4,16 @@ import { ancestorsOf, collect, type FileFacts, functionClauseOf, isInGuard } fro
 import { type Call, callsBelow, descendants, type Expr, isAtom } from '../../elixir/ir';
 import type { Place, Range } from '../../text/positions';
 import { type CallSite, placeOf } from '../calls/call-graph';
-import { defineOnward } from '../solver/flow-onward';
+import { defineForwardFlow } from '../solver/flow-onward';
 import type { Code } from '../summaries/project-code';
-import { plain } from '../summaries/summary';
+import { utilityModules } from '../summaries/summary';
 import { bindingAt } from '../values/bindings';
 import { resultsOf } from '../values/data-flow';
-import { boundIn, type Onward, traceForward, type Use } from '../values/flow/forward';
+import { type ForwardFlow, patternVariableUses, traceForward, type Use } from '../values/flow/forward';
 import type { Part } from '../values/flow/parts';
 import { hasWord } from '../values/name-words';
 
-export interface Fate {
+export interface ValueUsage {
   /** Where the value is compared or tested, with more than a number or a log line depending on the outcome. */
   decides?: Place;
   /** Where the value is logged or emitted as a metric. */
@@ -24,11 +24,11 @@ export interface Fate {
   escapes?: true;
 }
 
-const reachOf = defineOnward<Fate>('fates', { to: fateAt });
+const traceUsage = defineForwardFlow<ValueUsage>('fates', { to: usageAt });
 
 /** Returns how the result of `read` is used, across callers and callees. Ignores the calls in `writes`, which store it back. */
-export function fateOf(code: Code, read: CallSite, writes: readonly CallSite[]): Fate {
-  const { sinks, isOpen } = reachOf(code, placeOf(read), writes.map(placeOf));
+export function usageOfResult(code: Code, read: CallSite, writes: readonly CallSite[]): ValueUsage {
+  const { sinks, isOpen } = traceUsage(code, placeOf(read), writes.map(placeOf));
   return Object.assign(isOpen ? { escapes: true as const } : {}, ...[...sinks].reverse());
 }
 
@@ -41,21 +41,22 @@ const decidingFieldsIn = (file: FileFacts) =>
     const name =
       e.kind === 'field' ? e.name : e.kind === 'pair' && e.key.kind === 'atom' && bindingAt(file, e.value) ? e.key.value : undefined;
     if (name === undefined) return [];
-    const { sinks } = traceForward(file, ofField, e.kind === 'pair' ? boundIn(file, e.value) : [[e, []]], [undefined]);
+    const { sinks } = traceForward(file, fieldUsageFlow, e.kind === 'pair' ? patternVariableUses(file, e.value) : [[e, []]], [undefined]);
     return sinks.flatMap(({ found: { decides } }) => (decides ? { name, at: decides } : [])).slice(0, 1);
   });
 
 /** Like `usageAt`, but a truthiness test or a pattern match is not a decision on the field's numeric value. */
-const ofField: Onward<Fate> = {
+const fieldUsageFlow: ForwardFlow<ValueUsage> = {
   to(file, use) {
     const { kind, by, e } = use;
-    if (kind === 'test' || kind === 'pattern') return kind === 'test' ? [] : boundIn(file, by);
+    if (kind === 'test' || kind === 'pattern') return kind === 'test' ? [] : patternVariableUses(file, by);
     // `limit - row.used` computes a remaining quota, which counts as a decision wherever it is compared.
-    return by.kind === 'binary' && by.operator === '-' && by.right === e ? { decides: placeIn(file, by.range) } : fateAt(file, use);
+    return by.kind === 'binary' && by.operator === '-' && by.right === e ? { decides: placeIn(file, by.range) } : usageAt(file, use);
   },
 };
 
-const isPlain = ({ module }: Call): boolean => module !== undefined && (plain.has(module) || /^:(?:math|lists|maps|erlang)$/.test(module));
+const isUtilityCall = ({ module }: Call): boolean =>
+  module !== undefined && (utilityModules.has(module) || /^:(?:math|lists|maps|erlang)$/.test(module));
 
 const placeIn = ({ path }: FileFacts, { start, end }: Range): Place => ({ path, range: { start, end } });
 
@@ -63,26 +64,26 @@ const placeIn = ({ path }: FileFacts, { start, end }: Range): Place => ({ path, 
 const testsValue = (pattern: Expr): boolean =>
   [...descendants(pattern)].some((e) => e.kind === 'integer' || (e.kind === 'atom' && /^(?:true|false)$/.test(e.value)));
 
-const reports = ({ module = '', name }: Call): boolean =>
+const isLogOrMetricCall = ({ module = '', name }: Call): boolean =>
   /^(?:Logger|IO|:logger|:telemetry)$/.test(module) || hasWord(`${module} ${name}`, /^(?:gauge|histogram|statsd|statix|prometheus)$/);
 
-const shows = ({ name }: Call): boolean => /^(?:json|text|html|render|assign|send_resp|push)$/.test(name);
+const isResponseCall = ({ name }: Call): boolean => /^(?:json|text|html|render|assign|send_resp|push)$/.test(name);
 
-function fateAt(file: FileFacts, { kind, by, e }: Use): Fate | readonly Part[] | undefined {
-  const decidedBy = (test: Expr): Fate | readonly Part[] => {
+function usageAt(file: FileFacts, { kind, by, e }: Use): ValueUsage | readonly Part[] | undefined {
+  const decidedBy = (test: Expr): ValueUsage | readonly Part[] => {
     const branch = harmlessBranchOn(file, test);
     return branch ? [[branch, []]] : { decides: placeIn(file, test.range) };
   };
   if (kind === 'test') return by.kind === 'if' ? decidedBy(e) : [];
-  if (kind === 'pattern') return testsValue(by) ? { decides: placeIn(file, by.range) } : boundIn(file, by);
+  if (kind === 'pattern') return testsValue(by) ? { decides: placeIn(file, by.range) } : patternVariableUses(file, by);
   if (kind === 'returned') return functionClauseOf(file, by)?.def.callback?.endsWith('.handle_call/3') ? { escapes: true } : undefined;
   if (by.kind === 'binary' && /^(?:[<>]=?|[=!]==?|in)$/.test(by.operator))
     return isAtom(by.left, 'nil') || isAtom(by.right, 'nil') ? [] : decidedBy(by);
   if (by.kind !== 'call') return by.kind === 'apply' ? undefined : [[by, []]];
   if (by.name.startsWith('is_')) return [];
   if (/^(?:compare|lt\?|gt\?|gte\?|lte\?|negative\?|positive\?)$/.test(by.name)) return decidedBy(by);
-  if (reports(by) || shows(by)) return { [reports(by) ? 'reported' : 'shown']: placeIn(file, by.callee) };
-  if (by.name === 'send' || !isPlain(by)) return undefined;
+  if (isLogOrMetricCall(by) || isResponseCall(by)) return { [isLogOrMetricCall(by) ? 'reported' : 'shown']: placeIn(file, by.callee) };
+  if (by.name === 'send' || !isUtilityCall(by)) return undefined;
   // Follow the result, and the parameters of callbacks: `Enum.map(rows, fn {_, count} -> … end)`.
   return [
     [by, []],
@@ -101,6 +102,7 @@ function harmlessBranchOn(file: FileFacts, test: Expr): Expr | undefined {
   if (branch?.kind !== 'if' || branch.condition.range.end < test.range.end) return undefined;
   const sides = [branch.consequent, branch.alternative].flatMap((side) => side ?? []);
   const isValue = (e: Expr): boolean => (e.kind === 'atom' ? e.value === 'nil' : e.kind !== 'tuple');
-  const isHarmless = (call: Call): boolean => reports(call) || (isPlain(call) && !/^(?:raise|throw|exit|send|halt)/.test(call.name));
+  const isHarmless = (call: Call): boolean =>
+    isLogOrMetricCall(call) || (isUtilityCall(call) && !/^(?:raise|throw|exit|send|halt)/.test(call.name));
   return sides.flatMap(resultsOf).every(isValue) && sides.flatMap(callsBelow).every(isHarmless) ? branch : undefined;
 }

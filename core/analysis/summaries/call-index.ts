@@ -3,7 +3,7 @@
 import { onceFor } from '../../elixir/facts';
 import { defineQuestion } from '../sources/file-queries';
 import type { CallSite, FileSummary, Step } from './summary';
-import { partsIn, sourceOfSummary, withoutPlaces } from './summary-reads';
+import { sourceOfSummary, untrackedSummaryOf, withoutPlaces } from './summary-reads';
 
 /** Returns the file's calls with this key, in summary order. */
 export type CallIndex = (file: FileSummary, key: string) => readonly CallSite[];
@@ -23,12 +23,12 @@ export function defineCallIndex(name: string, keysOf: (call: Step) => readonly s
     return index;
   });
   const question = defineQuestion(name, (source, key) => {
-    const calls = indexOf(partsIn(source).summary).get(key) ?? [];
+    const calls = indexOf(untrackedSummaryOf(source).summary).get(key) ?? [];
     return withoutPlaces([...new Set(calls.map(({ function: fn }) => fn))]);
   });
   return (file, key) => {
     const source = sourceOfSummary(file);
     source?.note?.(question, key);
-    return indexOf(source ? partsIn(source).summary : file).get(key) ?? [];
+    return indexOf(source ? untrackedSummaryOf(source).summary : file).get(key) ?? [];
   };
 }

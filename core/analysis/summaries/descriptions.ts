@@ -34,7 +34,7 @@ export function perFunction<Data>(file: FileFacts, describe: (def: FunctionDef) 
 }
 
 /** Returns the data that `find` computed for a module or function. A module in `from` takes precedence over another with the same name. */
-export function described<Data>(
+export function lookUpDescription<Data>(
   from: FileFacts,
   code: Code | undefined,
   what: Callee | string | undefined,

@@ -2,8 +2,8 @@
 
 import { addToGroup, collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../elixir/facts';
 import { children, type Expr, pairsOf } from '../../elixir/ir';
-import { step } from '../../elixir/step-budget';
-import { functionsThat, namesOf } from '../../libraries/functions';
+import { countSteps } from '../../elixir/step-budget';
+import { bareFunctionNames, functionsWithEffect } from '../../libraries/functions';
 import type { Code } from './project-code';
 
 /**
@@ -21,22 +21,23 @@ export function fieldWritesIn(file: FileFacts, module: ModuleDef, name: string):
 }
 
 /** The modules of the project that set a field of this name. */
-export const writersOf = (code: Code, name: string) => code.gather([name], fieldsSetIn).filter(({ fields }) => fields.includes(name));
+export const modulesWritingField = (code: Code, name: string) =>
+  code.gather([name], fieldsSetIn).filter(({ fields }) => fields.includes(name));
 
 const fieldsSetIn = (file: FileFacts) =>
   file.modules.map((module) => ({ module: module.name, fields: [...collectWrites(file, module).keys()] }));
 
 const writesIn = onceFor((module: ModuleDef, file: FileFacts) => collectWrites(file, module));
-const putting: ReadonlySet<string> = new Set([
+const fieldSetters: ReadonlySet<string> = new Set([
   'Map.put',
   'Map.replace',
   'Map.replace!',
   'Map.put_new',
   'Keyword.put',
-  ...functionsThat('sets field'),
+  ...functionsWithEffect('sets field'),
 ]);
 
-const imported = namesOf(functionsThat('sets field'));
+const importedSetterNames = bareFunctionNames(functionsWithEffect('sets field'));
 
 function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> {
   const found = new Map<string, Expr[]>();
@@ -51,8 +52,8 @@ function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> 
     if (e.kind !== 'call') continue;
     const [, key, value] = e.args;
     const callName = `${e.module}.${e.name}`;
-    const assigns = e.local && imported.includes(e.name);
-    if ((putting.has(callName) || assigns) && key?.kind === 'atom' && value) add(key.value, value);
+    const assigns = e.local && importedSetterNames.includes(e.name);
+    if ((fieldSetters.has(callName) || assigns) && key?.kind === 'atom' && value) add(key.value, value);
     else if (assigns && key?.kind === 'list') addPairs(key);
     if (callName === 'Kernel.put_in' && e.args.length === 2) {
       const target = e.args[0];
@@ -71,7 +72,7 @@ export const patternIds = onceFor((file: FileFacts): ReadonlySet<number> => {
   });
   const ids = new Set<number>();
   for (const e of pending) {
-    step();
+    countSteps();
     // A pinned variable is a read, not a pattern.
     if (!ids.has(e.id) && e.kind !== 'unary') for (const part of children(e)) pending.push(part);
     ids.add(e.id);

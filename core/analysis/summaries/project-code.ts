@@ -1,49 +1,49 @@
 /** `Code`: the interface through which rules query other files. Files are parsed and summarised on demand. */
 
-import { collect, type FileFacts, onceFor, type Part } from '../../elixir/facts';
+import { type CodeUnit, collect, type FileFacts, onceFor } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { type Memo, memoIn } from '../../incremental/reads';
-import { splitName, type Versions } from '../../libraries/functions';
+import { type IsVersionBefore, splitName } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
-import { noteFleeting, type Table, type Typing } from '../sources/edit-runs';
-import { defineSearch, wholeText } from '../sources/file-queries';
-import { hasMacro } from '../sources/macros';
-import { aloneIn, type Derive, lastPart, type SourceFile, type Sources } from '../sources/project-sources';
-import { defines, type MayReach, outlined } from '../sources/text-outline';
+import { type EditCache, type MemoTable, noteEditedFileRead } from '../sources/edit-runs';
+import { defineSearch, wholeTextQuestion } from '../sources/file-queries';
+import { hasUsingMacro } from '../sources/macros';
+import { type Derive, lastPart, type SourceFile, type Sources, singleFileSources } from '../sources/project-sources';
+import { createOutlines, definesFunction, type MayReach } from '../sources/text-outline';
 import {
-  filesHolding,
+  filesContaining,
   filesThatMayCall,
   filesThatMayName,
   isNamedAsValue,
   isNamedElsewhere,
-  partsOf,
-  runs,
+  isNonTestFile,
+  nameSegmentsOf,
   type Words,
 } from '../sources/text-searches';
 import type { Shape } from '../values/pattern-matching';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
-import { functionsCalled, functionsOfModule, moduleIn, summaryIn } from './summary-reads';
+import { functionsNamedIn, functionsOfModule, lazySummaryOf, moduleIn } from './summary-reads';
 import { type Wrapper, wrappersIn } from './wrappers';
 
-export { partsOf, type Words };
+export { nameSegmentsOf, type Words };
 
 /** Extracts plain data from one file. Results are cached per file and function, so define it at the top level, with no other inputs. */
-export type Find<Item> = NoInfer<Derive<readonly Plain<Item>[]>> & Derive<readonly Item[]>;
+export type Find<Item> = NoInfer<Derive<readonly PlainData<Item>[]>> & Derive<readonly Item[]>;
 
 /** Data without IR and without functions. */
-type Plain<Data> = Data extends Expr | Part | ((...args: never) => unknown)
+type PlainData<Data> = Data extends Expr | CodeUnit | ((...args: never) => unknown)
   ? never
   : Data extends ReadonlySet<string> | readonly Shape[]
     ? Data
     : Data extends ReadonlyMap<string, infer Item>
-      ? ReadonlyMap<string, Plain<Item>>
-      : { readonly [Key in keyof Data]: Plain<Data[Key]> };
+      ? ReadonlyMap<string, PlainData<Item>>
+      : { readonly [Key in keyof Data]: PlainData<Data[Key]> };
 
 /** Queries over a project's code. Searches skip test files. */
 export interface Code {
   /** The dependency versions, which select among version-specific entries of the library tables. */
-  readonly versions: Versions | undefined;
-  readonly typing: Typing;
+  readonly versions: IsVersionBefore | undefined;
+  readonly typing: EditCache;
   moduleNamed(name: string): ModuleSummary | undefined;
   functionsOf(module: string): readonly Summary[];
   /** Returns the summaries of `Module.function`, one per arity. */
@@ -100,11 +100,11 @@ interface Module {
   readonly home: SourceFile;
 }
 
-export function codeOf(sources: Sources, versions?: Versions): Code {
-  const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(runs);
-  const holding = (words: Words): readonly SourceFile[] => filesHolding(sources, words);
+export function codeOf(sources: Sources, versions?: IsVersionBefore): Code {
+  const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(isNonTestFile);
+  const holding = (words: Words): readonly SourceFile[] => filesContaining(sources, words);
   const naming = (name: string): readonly SourceFile[] => filesThatMayCall(sources, splitName(name).module, lastPart(name));
-  const { reaches, mayWrap, wrappersCalledIn } = outlined(sources);
+  const { reaches, mayWrap, wrappersCalledIn } = createOutlines(sources);
   const { typing } = sources;
 
   const modules = typing.table<string, Module | undefined>('module');
@@ -131,7 +131,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
     memoIn(byName, full, () => {
       const [{ module }, name] = [splitName(full), lastPart(full)];
       const found = find(module);
-      return found ? [...functionsCalled(found.home, `${module}.${name}`), ...inheritedBy(module).filter((fn) => fn.name === name)] : [];
+      return found ? [...functionsNamedIn(found.home, `${module}.${name}`), ...inheritedBy(module).filter((fn) => fn.name === name)] : [];
     });
 
   const byModule = typing.table<string, readonly Summary[]>('functions by module');
@@ -143,7 +143,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
       versions &&
       ((name, version) => {
         // Versions can change without a source edit, so results that depend on them must not be kept across edits.
-        noteFleeting();
+        noteEditedFileRead();
         return versions(name, version);
       }),
     typing,
@@ -163,21 +163,22 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
         return homes.flatMap((home) => (mayWrap(home, name) ? wrappersIn(home, name) : [])).filter((wrapper) => wrapper.name === full);
       }),
     mayCallWrappers: (caller) => wrappersCalledIn(caller).length > 0,
-    wrappersCalledIn: (caller) => wrappersCalledIn(caller).flatMap(({ source, name }) => (runs(source) ? wrappersIn(source, name) : [])),
+    wrappersCalledIn: (caller) =>
+      wrappersCalledIn(caller).flatMap(({ source, name }) => (isNonTestFile(source) ? wrappersIn(source, name) : [])),
     meaningsOf(name, within) {
       if (functionsNamed(`${within}.${name}`).length > 0) return [`${within}.${name}`];
       const imports = find(within)?.module.imports.filter(({ only }) => only?.some((each) => each.startsWith(`${name}/`)) ?? true) ?? [];
-      return imports.flatMap((from) => (homesOf(from.module).some((home) => defines(home, name)) ? `${from.module}.${name}` : []));
+      return imports.flatMap((from) => (homesOf(from.module).some((home) => definesFunction(home, name)) ? `${from.module}.${name}` : []));
     },
     filesCalling: ({ module, name, isPrivate }) => [
-      ...(isPrivate ? homesOf(module) : filesThatMayCall(sources, module, name)).map(summaryIn),
+      ...(isPrivate ? homesOf(module) : filesThatMayCall(sources, module, name)).map(lazySummaryOf),
       ...expansionsIn(module),
     ],
     isNamedElsewhere: (module) => isNamedElsewhere(sources, module),
     isNamedAsValue: (module, name) => isNamedAsValue(sources, module, name),
     mentions: (word) => holding([word]).length > 0,
-    filesNaming: (module) => filesThatMayName(sources, module).map(summaryIn),
-    filesWith: (words) => holding(words).map(summaryIn),
+    filesNaming: (module) => filesThatMayName(sources, module).map(lazySummaryOf),
+    filesWith: (words) => holding(words).map(lazySummaryOf),
     gatherAt: (module, find) => homesOf(module).flatMap((source) => source.derived(find)),
     gather: (words, find) => collect(holding(words), (source) => source.derived(find)),
     gatherCalling: (name, find) => naming(name).flatMap((source) => (source.derived(calleesIn).ranges[name] ? source.derived(find) : [])),
@@ -186,7 +187,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
     callsTo: (name) =>
       naming(name).flatMap(({ path, derived }) => derived(calleesIn).ranges[name]?.map((range) => ({ path, range })) ?? []),
     mayCall: (name) => naming(name).some(({ derived }) => derived(calleesIn).broken || name in derived(calleesIn).ranges),
-    names: (word) => holding(partsOf(word)).some((source) => source.derived(namesIn).has(word)),
+    names: (word) => holding(nameSegmentsOf(word)).some((source) => source.derived(namesIn).has(word)),
   };
 }
 
@@ -196,15 +197,15 @@ const calleesIn = ({ calls, broken }: FileFacts) => ({
   ranges: Object.fromEntries([...calls].map(([name, all]) => [name, all.map(({ callee }) => callee)])),
 });
 
-const withMacro = defineSearch('has a macro', () => (source) => hasMacro(source.text));
+const macroFilesSearch = defineSearch('has a macro', () => (source) => hasUsingMacro(source.text));
 
 /** Summarises the functions that a module gets from its `use`s, except those that it overrides. */
 function expansionsOf({ module: { name, inherited }, home }: Module, sources: Sources): readonly FileSummary[] {
   if (inherited.length === 0) return [];
-  for (const file of home.note ? sources.where(withMacro) : []) file.note?.(wholeText);
+  for (const file of home.note ? sources.where(macroFilesSearch) : []) file.note?.(wholeTextQuestion);
   const uses = new Map(inherited.map((use) => [`${use.module} ${use.which}`, use]));
   const isKept = (fn: Summary): boolean =>
-    fn.module === name && !functionsCalled(home, `${name}.${fn.name}`).some((own) => own.arity === fn.arity);
+    fn.module === name && !functionsNamedIn(home, `${name}.${fn.name}`).some((own) => own.arity === fn.arity);
   return [...uses.values()]
     .flatMap(({ module, which }) => sources.macros.expansionOf(module, which, name, summarise) ?? [])
     .map((file) => ({ ...file, functions: file.functions.filter(isKept) }));
@@ -249,7 +250,7 @@ export function onceInCode<About, Answer>(): (code: Code, about: About, answer: 
  * it must not retain `code`.
  */
 export function onceForName<Answer>(): (code: Code, name: string, answer: () => Answer) => Answer {
-  const answersFor = onceFor((code: Code): Table<string, Answer> => code.typing.table(answersFor));
+  const answersFor = onceFor((code: Code): MemoTable<string, Answer> => code.typing.table(answersFor));
   return (code, name, answer) => memoIn(answersFor(code), name, answer);
 }
 
@@ -257,18 +258,18 @@ export function onceForName<Answer>(): (code: Code, name: string, answer: () => 
 export function onceForSummary<Answer>(): (code: Code, fn: Summary | FileSummary, detail: string, answer: () => Answer) => Answer {
   const known = onceForName<Answer>();
   return (code, fn, detail, answer) =>
-    known(code, `${numberOf(fn)} ${detail}`, () => {
-      if (fn.path === code.typing.path) noteFleeting();
+    known(code, `${objectIdOf(fn)} ${detail}`, () => {
+      if (fn.path === code.typing.path) noteEditedFileRead();
       return answer();
     });
 }
 
-let numbered = 0;
-const numberOf = onceFor((_: object) => numbered++);
+let nextObjectId = 0;
+const objectIdOf = onceFor((_: object) => nextObjectId++);
 
-const alone = onceFor((file: FileFacts) => codeOf(aloneIn(file)));
+const singleFileCode = onceFor((file: FileFacts) => codeOf(singleFileSources(file)));
 
 /** Returns the project's `Code` or, without a project, one that contains only this file. */
 export function codeAround(file: FileFacts, project: { readonly code: Code } | undefined): Code {
-  return project?.code ?? alone(file);
+  return project?.code ?? singleFileCode(file);
 }

@@ -1,9 +1,9 @@
 /** Records fine-grained cache dependencies on summaries, so that editing one function, or moving code, invalidates only its readers. */
 
 import { type FileFacts, type FunctionDef, functionsIn, groupBy, onceFor } from '../../elixir/facts';
-import { apart } from '../../elixir/step-budget';
-import { once, unrecorded } from '../../incremental/reads';
-import { defineQuestion, wholeText } from '../sources/file-queries';
+import { withSeparateBudget } from '../../elixir/step-budget';
+import { once, withoutRecording } from '../../incremental/reads';
+import { defineQuestion, wholeTextQuestion } from '../sources/file-queries';
 import { type SourceFile, sharingSourceWith, sourceOf } from '../sources/project-sources';
 import { lastGoodSummary } from './last-good-summary';
 import { type FileSummary, type ModuleSummary, type Summary, summarise, summariseFunction } from './summary';
@@ -11,11 +11,11 @@ import { type FileSummary, type ModuleSummary, type Summary, summarise, summaris
 const fullName = ({ module, name }: Summary): string => `${module}.${name}`;
 
 /** Wraps a summary so that accessing a function's `places` records a dependency on them. */
-const withNotedPlaces = onceFor((summary: FileSummary, { note }: SourceFile): FileSummary => {
+const withTrackedPlaces = onceFor((summary: FileSummary, { note }: SourceFile): FileSummary => {
   if (!note) return summary;
   const functions = summary.functions.map((fn): Summary => {
     const noted = (): Summary['places'] => {
-      note(placesOfFunction, fullName(fn));
+      note(placesQuestion, fullName(fn));
       return fn.places;
     };
     const places = {
@@ -32,72 +32,77 @@ const withNotedPlaces = onceFor((summary: FileSummary, { note }: SourceFile): Fi
 });
 
 /** Returns a file's summary and an index by function name. Records no dependency: the caller must. */
-export const partsIn = onceFor((source: SourceFile) => {
-  const summary = withNotedPlaces(
-    unrecorded(() => lastGoodSummary(source)),
+export const untrackedSummaryOf = onceFor((source: SourceFile) => {
+  const summary = withTrackedPlaces(
+    withoutRecording(() => lastGoodSummary(source)),
     source,
   );
   return { summary, byName: groupBy(summary.functions, fullName) };
 });
 
-const called = (source: SourceFile, name: string): readonly Summary[] => partsIn(source).byName.get(name) ?? [];
-const ofModule = (source: SourceFile, name: string): readonly Summary[] =>
-  partsIn(source).summary.functions.filter(({ module }) => module === name);
-const moduleCalled = (source: SourceFile, name: string): ModuleSummary | undefined =>
-  partsIn(source).summary.modules.find((each) => each.name === name);
+const lookUpFunctions = (source: SourceFile, name: string): readonly Summary[] => untrackedSummaryOf(source).byName.get(name) ?? [];
+const lookUpModuleFunctions = (source: SourceFile, name: string): readonly Summary[] =>
+  untrackedSummaryOf(source).summary.functions.filter(({ module }) => module === name);
+const lookUpModule = (source: SourceFile, name: string): ModuleSummary | undefined =>
+  untrackedSummaryOf(source).summary.modules.find((each) => each.name === name);
 export const withoutPlaces = (functions: readonly Summary[]) => functions.map(({ places: _, ...rest }) => rest);
 
-const placesOfFunction = defineQuestion('places', (source, name) => called(source, name).map(({ places }) => places));
-const oneFunction = defineQuestion('function', (source, name) => withoutPlaces(called(source, name)));
-const moduleFunctions = defineQuestion('functions of a module', (source, name) => withoutPlaces(ofModule(source, name)));
-const allFunctions = defineQuestion('functions', (source) => withoutPlaces(partsIn(source).summary.functions));
-const oneModule = defineQuestion('module', moduleCalled);
-const allModules = defineQuestion('modules', (source) => [partsIn(source).summary.modules, partsIn(source).summary.broken]);
+const placesQuestion = defineQuestion('places', (source, name) => lookUpFunctions(source, name).map(({ places }) => places));
+const functionQuestion = defineQuestion('function', (source, name) => withoutPlaces(lookUpFunctions(source, name)));
+const moduleFunctionsQuestion = defineQuestion('functions of a module', (source, name) =>
+  withoutPlaces(lookUpModuleFunctions(source, name)),
+);
+const allFunctionsQuestion = defineQuestion('functions', (source) => withoutPlaces(untrackedSummaryOf(source).summary.functions));
+const moduleQuestion = defineQuestion('module', lookUpModule);
+const allModulesQuestion = defineQuestion('modules', (source) => [
+  untrackedSummaryOf(source).summary.modules,
+  untrackedSummaryOf(source).summary.broken,
+]);
 
 /** Returns the file's summaries of `Module.function`, one per arity. */
-export function functionsCalled(source: SourceFile, name: string): readonly Summary[] {
-  source.note?.(oneFunction, name);
-  return called(source, name);
+export function functionsNamedIn(source: SourceFile, name: string): readonly Summary[] {
+  source.note?.(functionQuestion, name);
+  return lookUpFunctions(source, name);
 }
 
 export function functionsOfModule(source: SourceFile, name: string): readonly Summary[] {
-  source.note?.(moduleFunctions, name);
-  return ofModule(source, name);
+  source.note?.(moduleFunctionsQuestion, name);
+  return lookUpModuleFunctions(source, name);
 }
 
 export function moduleIn(source: SourceFile, name: string): ModuleSummary | undefined {
-  source.note?.(oneModule, name);
-  return moduleCalled(source, name);
+  source.note?.(moduleQuestion, name);
+  return lookUpModule(source, name);
 }
 
-const owners = new WeakMap<FileSummary, SourceFile>();
+const sourceBySummary = new WeakMap<FileSummary, SourceFile>();
 
 /** Returns the file of a summary that came from `lazySummaryOf`. */
-export const sourceOfSummary = (file: FileSummary): SourceFile | undefined => owners.get(file);
+export const sourceOfSummary = (file: FileSummary): SourceFile | undefined => sourceBySummary.get(file);
 
 /** Returns a summary that parses the file, and records a dependency, only when a property other than `path` is read. */
-export const summaryIn = onceFor((source: SourceFile): FileSummary => {
-  const after = (question: typeof allModules): FileSummary => {
+export const lazySummaryOf = onceFor((source: SourceFile): FileSummary => {
+  const after = (question: typeof allModulesQuestion): FileSummary => {
     source.note?.(question);
-    return partsIn(source).summary;
+    return untrackedSummaryOf(source).summary;
   };
   const summary = {
     path: source.path,
     get functions() {
-      return after(allFunctions).functions;
+      return after(allFunctionsQuestion).functions;
     },
     get modules() {
-      return after(allModules).modules;
+      return after(allModulesQuestion).modules;
     },
     get broken() {
-      return after(allModules).broken;
+      return after(allModulesQuestion).broken;
     },
   };
-  owners.set(summary, source);
+  sourceBySummary.set(summary, source);
   return summary;
 });
 
-const rewrites = new WeakMap<FileFacts, () => FileSummary>();
+const rewrittenSummaries = new WeakMap<FileFacts, () => FileSummary>();
 
 /** Makes a copy of a file's IR count as that file. Only the functions that were changed are summarised again. */
 export function asRewriteOf(written: FileFacts, copy: FileFacts, changed: readonly FunctionDef[]): FileFacts {
@@ -109,21 +114,21 @@ export function asRewriteOf(written: FileFacts, copy: FileFacts, changed: readon
       def?.module.name === fn.module ? summariseFunction(copy, def) : fn;
     return { ...summary, functions: summary.functions.map((fn) => again(fn)) };
   };
-  rewrites.set(
+  rewrittenSummaries.set(
     copy,
-    once(() => apart(summarised)),
+    once(() => withSeparateBudget(summarised)),
   );
   return sharingSourceWith(written, copy);
 }
 
 /** Returns the summary of the file's current text. Unlike `lastGoodSummary`, it never falls back to an earlier version. */
 export function summaryOf(file: FileFacts): FileSummary {
-  const rewrite = rewrites.get(file);
+  const rewrite = rewrittenSummaries.get(file);
   if (rewrite) return rewrite();
   const source = sourceOf(file);
-  source.note?.(wholeText);
-  return withNotedPlaces(
-    unrecorded(() => source.derived(summarise)),
+  source.note?.(wholeTextQuestion);
+  return withTrackedPlaces(
+    withoutRecording(() => source.derived(summarise)),
     source,
   );
 }

@@ -2,8 +2,8 @@
 
 import { collect, exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../../elixir/facts';
 import { type Call, children, type Expr, keywordValue, pairsOf, type Try } from '../../elixir/ir';
-import { apart, OutOfSteps } from '../../elixir/step-budget';
-import { functionsWhere, knownBehaviours, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
+import { OutOfSteps, withSeparateBudget } from '../../elixir/step-budget';
+import { functionsWhere, knownBehaviours, libraryModuleOf, modulesWithEffect, splitName } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Range } from '../../text/positions';
 import { bindingOf, boundTo, parameterOf } from '../values/bindings';
@@ -12,7 +12,7 @@ import { constantOf, evaluate, numberOf } from '../values/evaluation/evaluate';
 import type { Value } from '../values/evaluation/value';
 import { guardsNothing } from '../values/lock-arguments';
 import { mayMatch } from '../values/pattern-matching';
-import { stateAccessOf, usualName } from '../values/process-state';
+import { defaultProcessNameOf, stateAccessOf } from '../values/process-state';
 
 export interface FileSummary {
   readonly path: string;
@@ -111,7 +111,7 @@ export type Options = Readonly<Record<string, string | undefined>>;
 
 export function summarise(file: FileFacts): FileSummary {
   try {
-    return apart(() => ({
+    return withSeparateBudget(() => ({
       path: file.path,
       broken: file.broken,
       modules: file.modules.map(({ name, schema, uses, behaviours, imports, inherited }) => ({
@@ -125,7 +125,7 @@ export function summarise(file: FileFacts): FileSummary {
       })),
       functions: [
         ...file.modules.flatMap((module) => module.functions.filter(isFunction).map((def) => summariseFunction(file, def))),
-        ofScript(file),
+        summariseTopLevelCode(file),
       ],
     }));
   } catch (error) {
@@ -149,7 +149,7 @@ export function summariseFunction(file: FileFacts, def: FunctionDef): Summary {
     walk(file, code.body, [], add);
     for (const e of exprsIn(file, def.clauses[clause] as FunctionClause)) {
       const name = e.kind === 'alias' ? e.name : e.kind === 'call' ? e.module : undefined;
-      if (name !== undefined && !plain.has(name) && /^[A-Z]/.test(name)) names.add(name);
+      if (name !== undefined && !utilityModules.has(name) && /^[A-Z]/.test(name)) names.add(name);
     }
   }
   const [result, ...others] = collect(def.clauses, ({ clause }) => resultsOf(clause.body));
@@ -175,20 +175,22 @@ export function summariseFunction(file: FileFacts, def: FunctionDef): Summary {
 
 function behaviourOf({ def, clause }: FunctionClause): string | undefined {
   const byArity = def.module.behaviours.find((name) => def.kind === 'def' && knownBehaviours.get(name)?.anyOfArity === def.arity);
-  return byArity ?? (def.callback && splitName(def.callback).module) ?? clause.patterns.map(behaviourTaking).find(Boolean);
+  return byArity ?? (def.callback && splitName(def.callback).module) ?? clause.patterns.map(behaviourFromParameter).find(Boolean);
 }
 
 /** Infers a behaviour from a parameter that is typical of its callbacks, such as `conn`. */
-export function behaviourTaking(pattern: Expr | undefined): string | undefined {
-  if (pattern?.kind === 'match') return behaviourTaking(pattern.pattern) ?? behaviourTaking(pattern.value);
+export function behaviourFromParameter(pattern: Expr | undefined): string | undefined {
+  if (pattern?.kind === 'match') return behaviourFromParameter(pattern.pattern) ?? behaviourFromParameter(pattern.value);
   const named = pattern?.kind === 'map' ? pattern.struct : pattern;
-  return named?.kind === 'alias' || named?.kind === 'variable' ? byParameter.get(named.name) : undefined;
+  return named?.kind === 'alias' || named?.kind === 'variable' ? behaviourByParameter.get(named.name) : undefined;
 }
 
-const byParameter = new Map([...knownBehaviours].flatMap(([name, { takes }]) => Object.values(takes ?? {}).map((each) => [each, name])));
+const behaviourByParameter = new Map(
+  [...knownBehaviours].flatMap(([name, { takes }]) => Object.values(takes ?? {}).map((each) => [each, name])),
+);
 
 /** Summarises the code outside functions as one function with an empty name: a script, or a router's `get "/stock" do … end`. */
-function ofScript(file: FileFacts): Summary {
+function summariseTopLevelCode(file: FileFacts): Summary {
   const steps: Step[] = [];
   const ranges: Range[] = [];
   for (const code of [file.script, ...file.modules.flatMap(({ body }) => body)]) {
@@ -203,25 +205,25 @@ function ofScript(file: FileFacts): Summary {
 }
 
 /** Modules with no effects that matter to rules, apart from running callbacks. Summaries omit their calls, except a few such as `send`. */
-export const plain: ReadonlySet<string> = new Set([
+export const utilityModules: ReadonlySet<string> = new Set([
   ...'Access Atom Base Date DateTime Enum Float Integer IO Kernel Keyword List Logger Map MapSet NaiveDateTime'.split(' '),
   ...'Path Range Regex Stream String Time Tuple URI'.split(' '),
   ...libraries.flatMap(({ pureModules = [] }) => pureModules),
 ]);
 
-const imported = new Map(functionsWhere(({ isImported }) => isImported).map((full) => [splitName(full).name, full]));
+const importedLibraryFunctions = new Map(functionsWhere(({ isImported }) => isImported).map((full) => [splitName(full).name, full]));
 
 /** Returns the callee's name: `App.Store.get`, `repo.get` on a variable, `endpoint.subscribe` on `socket.endpoint`, otherwise `?.get`. */
 function nameOf({ module, receiver, name }: Call): string {
   if (module !== undefined) return `${module}.${name}`;
-  if (!receiver) return imported.get(name) ?? name;
+  if (!receiver) return importedLibraryFunctions.get(name) ?? name;
   const isNamed = receiver.kind === 'variable' || (receiver.kind === 'field' && libraryModuleOf(receiver.name) !== receiver.name);
   return `${isNamed ? receiver.name : '?'}.${name}`;
 }
 
-type Add = (step: Omit<Step, 'clause'>, range: Range) => void;
+type AddStep = (step: Omit<Step, 'clause'>, range: Range) => void;
 
-function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): void {
+function walk(file: FileFacts, e: Expr, under: readonly string[], add: AddStep): void {
   switch (e.kind) {
     case 'atom':
     case 'alias':
@@ -232,7 +234,7 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
       walk(file, e.value, under, add);
       return;
     case 'call': {
-      const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send|random|apply$)/.test(e.name);
+      const isPlain = e.module !== undefined && utilityModules.has(e.module) && !/^(?:spawn|send|random|apply$)/.test(e.name);
       if (e.receiver) walk(file, e.receiver, under, add);
       const isIneffectiveLock = guardsNothing(file, e);
       const name = isPlain ? '' : nameOf(e);
@@ -245,9 +247,9 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
       for (const block of e.blocks ?? []) walk(file, block, inside, add);
       addStateAccess(file, e, under, add);
       if (isPlain) return;
-      const args = e.args.map((arg, at) => termOf(file, at === 0 && e.module === 'GenServer' ? usualName(file, arg) : arg));
+      const args = e.args.map((arg, at) => termOf(file, at === 0 && e.module === 'GenServer' ? defaultProcessNameOf(file, arg) : arg));
       add({ calls: name, arity: e.args.length, args, under, isIneffectiveLock }, e.callee);
-      const given = functionGiven(e);
+      const given = mfaArgumentOf(e);
       if (given) add({ ...given, args: given.args.map((arg) => termOf(file, arg)), under: inside }, e.callee);
       return;
     }
@@ -274,7 +276,7 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
   for (const child of children(e)) walk(file, child, under, add);
 }
 
-function addStateAccess(file: FileFacts, e: Expr, under: readonly string[], add: Add): void {
+function addStateAccess(file: FileFacts, e: Expr, under: readonly string[], add: AddStep): void {
   const access = stateAccessOf(file, e);
   if (!access) return;
   const args = [{ constant: access.state, from: [] }, ...access.args.map((arg) => termOf(file, arg))];
@@ -286,26 +288,26 @@ function handlersOf(e: Try): readonly string[] {
   return [...(takes('exit') ? ['catch'] : []), ...(e.rescue.length > 0 || takes('error') ? ['rescue'] : [])];
 }
 
-function addCapture({ module, name, arity, range }: Expr & { kind: 'capture' }, under: readonly string[], add: Add): void {
-  if (module !== undefined && !plain.has(module)) add({ calls: `${module}.${name}`, arity, args: [], under }, range);
+function addCapture({ module, name, arity, range }: Expr & { kind: 'capture' }, under: readonly string[], add: AddStep): void {
+  if (module !== undefined && !utilityModules.has(module)) add({ calls: `${module}.${name}`, arity, args: [], under }, range);
 }
 
 /** Returns the call that is passed as module, function and arguments: `:erpc.multicall(nodes, Module, :function, [a, b])`. */
-function functionGiven({ args }: Call): { readonly calls: string; readonly arity: number; readonly args: readonly Expr[] } | undefined {
-  const at = args.findIndex(moduleGiven);
+function mfaArgumentOf({ args }: Call): { readonly calls: string; readonly arity: number; readonly args: readonly Expr[] } | undefined {
+  const at = args.findIndex(moduleArgumentOf);
   if (at < 0) return undefined;
   const [module, name, list] = args.slice(at);
   if (!module || name?.kind !== 'atom' || list?.kind !== 'list') return undefined;
-  return { calls: `${moduleGiven(module)}.${name.value}`, arity: list.items.length, args: list.items };
+  return { calls: `${moduleArgumentOf(module)}.${name.value}`, arity: list.items.length, args: list.items };
 }
 
 /** Returns the module that an argument names. An atom counts only if it is a cache module, such as `:ets`. */
-function moduleGiven(e: Expr): string | undefined {
+function moduleArgumentOf(e: Expr): string | undefined {
   if (e.kind === 'alias') return e.name;
   return e.kind === 'atom' && cacheModules.has(`:${e.value}`) ? `:${e.value}` : undefined;
 }
 
-const cacheModules = new Set(modulesThat('clears cache'));
+const cacheModules = new Set(modulesWithEffect('clears cache'));
 
 function termOf(file: FileFacts, e: Expr): Term {
   const constant = leadingConstant(file, e);
@@ -314,9 +316,9 @@ function termOf(file: FileFacts, e: Expr): Term {
     const [first] = e.items;
     const parameter = first && parameterOf(file, first);
     const items = { size: e.items.length, ...(parameter !== undefined && { first: parameter }) };
-    return withSources(file, e, { ...known, ...items, onlyNames: onlyNames(e) });
+    return withSources(file, e, { ...known, ...items, onlyNames: carriesOnlyIds(e) });
   }
-  if (e.kind === 'map' && !e.struct) return withSources(file, e, { ...known, onlyNames: onlyNames(e) });
+  if (e.kind === 'map' && !e.struct) return withSources(file, e, { ...known, onlyNames: carriesOnlyIds(e) });
   if (constant !== undefined) {
     const definition = e.kind === 'variable' ? definitionOf(file, e) : e;
     return definition.kind === 'tuple' ? termOf(file, definition) : { constant, from: [] };
@@ -331,7 +333,7 @@ function termOf(file: FileFacts, e: Expr): Term {
   }
   const made = e.kind === 'variable' ? (boundTo(file, e) ?? e) : e;
   if (made.kind === 'map' && made.struct?.kind === 'alias') return withSources(file, e, { struct: made.struct.name });
-  if (made.kind === 'call' && !made.local && made.module && !plain.has(made.module))
+  if (made.kind === 'call' && !made.local && made.module && !utilityModules.has(made.module))
     return withSources(file, e, { answerOf: nameOf(made) });
   const parameter = parameterOf(file, e);
   if (parameter !== undefined) return { parameter, from: sourcesOf(file, e) };
@@ -339,18 +341,18 @@ function termOf(file: FileFacts, e: Expr): Term {
   return template === undefined ? { from: sourcesOf(file, e) } : { template, from: sourcesOf(file, e) };
 }
 
-const isOwnId = (e: Expr): boolean => e.kind === 'field' && e.name === 'id';
+const isIdField = (e: Expr): boolean => e.kind === 'field' && e.name === 'id';
 
 /** Returns a string's template: `room:{0}` for `"room:#{id}"`. Also follows a local function that builds the string. */
 function templateOf(file: FileFacts, e: Expr): string | undefined {
-  if (isOwnId(e)) return '{id}';
+  if (isIdField(e)) return '{id}';
   if (e.kind !== 'string' && !(e.kind === 'binary' && e.operator === '<>') && !(e.kind === 'call' && e.local)) return undefined;
   const value = evaluate(file, e);
   if (value.kind !== 'text') return undefined;
   const shown = (part: Value): string => {
     // In a string that a helper builds, a parameter index could refer to the helper, so it is not used.
     const parameter = e.kind === 'call' ? undefined : parameterOf(file, part.expr);
-    if (isOwnId(part.expr)) return '{id}';
+    if (isIdField(part.expr)) return '{id}';
     return parameter === undefined ? '*' : `{${parameter}}`;
   };
   return value.parts.map((part) => (typeof part === 'string' ? part : shown(part))).join('');
@@ -358,7 +360,7 @@ function templateOf(file: FileFacts, e: Expr): string | undefined {
 
 const withSources = (file: FileFacts, e: Expr, term: Omit<Term, 'from'>): Term => Object.assign(term, { from: sourcesOf(file, e) });
 
-function onlyNames(message: Expr): boolean {
+function carriesOnlyIds(message: Expr): boolean {
   const parts = partsOf(message);
   return parts.some(isId) && parts.every((part) => isId(part) || part.kind === 'atom' || part.kind === 'string');
 }
@@ -393,7 +395,11 @@ function sourcesOf(file: FileFacts, e: Expr): readonly (number | string)[] {
   const found = new Set<number | string>();
   const parts = new Set([e]);
   for (const each of parts) {
-    if (each.kind === 'call' && each.module !== undefined && (!plain.has(each.module) || each.name === 'utc_now' || each.name === 'random'))
+    if (
+      each.kind === 'call' &&
+      each.module !== undefined &&
+      (!utilityModules.has(each.module) || each.name === 'utc_now' || each.name === 'random')
+    )
       found.add(`${each.module}.${each.name}`);
     const source = bindingOf(file, each)?.source;
     if (source?.from === 'parameter') found.add(source.index);

@@ -1,18 +1,18 @@
 /** Extracts wrappers: small functions around a library operation, as plain data that can be inlined into any file. */
 
 import { enclosing, type FileFacts, type FunctionDef, fullNameOf, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
-import { type Call, children, descendants, type Expr, hasPart, statementsOf } from '../../elixir/ir';
-import { withParts } from '../../elixir/rewrite';
-import { unrecorded } from '../../incremental/reads';
+import { type Call, children, containsKind, descendants, type Expr, statementsOf } from '../../elixir/ir';
+import { mapChildren } from '../../elixir/rewrite';
+import { withoutRecording } from '../../incremental/reads';
 import { isOperation } from '../../libraries/operations';
 import { contains, type Range, shiftedBy } from '../../text/positions';
 import { defineQuestion } from '../sources/file-queries';
 import type { SourceFile } from '../sources/source-file';
 import { bindingAt, bindingOf, usesOfPattern } from '../values/bindings';
 import { resultsOf } from '../values/data-flow';
-import { writtenTo } from '../values/evaluation/attributes';
+import { attributeValueOf } from '../values/evaluation/attributes';
 import { isLogging } from '../values/logging';
-import { plain } from './summary';
+import { utilityModules } from './summary';
 
 /** The expressions have no ids, and their ranges hold text instead of file offsets, so moving the function does not change this data. */
 export interface Wrapper {
@@ -28,9 +28,9 @@ const maxSize = 60;
 
 /** The default values of a function's parameters by index, also those of a head without a body. */
 export const defaultsOf = (file: FileFacts, def: FunctionDef): ReadonlyMap<number, Expr> =>
-  (def.minArity < def.arity ? withDefaults(file).get(def)?.[0]?.defaults : undefined) ?? new Map();
+  (def.minArity < def.arity ? clausesWithDefaults(file).get(def)?.[0]?.defaults : undefined) ?? new Map();
 
-const withDefaults = onceFor((file: FileFacts) =>
+const clausesWithDefaults = onceFor((file: FileFacts) =>
   groupBy(
     [...file.owners.values()].filter(({ defaults }) => defaults.size > 0),
     ({ def }) => def,
@@ -44,15 +44,15 @@ export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | 
     return undefined;
   const { patterns, body: written } = only.clause;
   const last = statementsOf(written).at(-1);
-  const runs = (e: Expr): boolean => e.kind === 'call' && (isOperation(e) || (e === last && !plain.has(e.module ?? 'Kernel')));
+  const runs = (e: Expr): boolean => e.kind === 'call' && (isOperation(e) || (e === last && !utilityModules.has(e.module ?? 'Kernel')));
   const calls = file.byId.slice(only.ids.start, only.ids.end).filter(runs);
   if (calls.length === 0 || calls.length > 4) return undefined;
-  const body = detached(file, written);
+  const body = detachedCopyOf(file, written);
   if ([...descendants(body)].length > maxSize || resultsOf(body).some(isCondition)) return undefined;
   const defaults = defaultsOf(file, def);
   const parameters = patterns.map((pattern, at) => {
     const fallback = defaults.get(at);
-    return { pattern: detached(file, namedIn(pattern)), fallback: fallback && detached(file, fallback) };
+    return { pattern: detachedCopyOf(file, simplifyToVariable(pattern)), fallback: fallback && detachedCopyOf(file, fallback) };
   });
   return { name: fullNameOf(def), minArity: def.minArity, parameters, body };
 });
@@ -62,7 +62,7 @@ const isCondition = (e: Expr): boolean =>
   (e.kind === 'binary' || e.kind === 'unary') && /^(?:[=!<>]==?|[<>!]|and|or|not|in|not in)$/.test(e.operator);
 
 /** Simplifies `%User{} = user` to `user` if the rest of the pattern binds nothing. Returns other patterns unchanged. */
-export function namedIn(pattern: Expr): Expr {
+export function simplifyToVariable(pattern: Expr): Expr {
   const variables = [...descendants(pattern)].filter(({ kind }) => kind === 'variable');
   const [only] = variables;
   return only && variables.length === 1 && pattern.kind === 'match' && (only === pattern.value || only === pattern.pattern)
@@ -74,7 +74,7 @@ export function namedIn(pattern: Expr): Expr {
  * Returns a position-independent copy, with attributes inlined and log statements removed. A variable that is used once, in the next
  * statement, is replaced by its value.
  */
-export function detached(file: FileFacts, root: Expr): Expr {
+export function detachedCopyOf(file: FileFacts, root: Expr): Expr {
   const handed = new Map<unknown, Expr>();
   const quoted = (range: Range): Range => ({
     start: 0,
@@ -83,13 +83,13 @@ export function detached(file: FileFacts, root: Expr): Expr {
     ...(contains(root.range, range) && { origin: shiftedBy(range, -root.range.start) }),
   });
   function copy(e: Expr, depth: number): Expr {
-    const value = e.kind === 'attribute' && depth < 3 ? writtenTo(file, e) : undefined;
+    const value = e.kind === 'attribute' && depth < 3 ? attributeValueOf(file, e) : undefined;
     if (value && value.range.end - value.range.start < 10 * maxSize) return copy(value, depth + 1);
     const known = handed.get(bindingOf(file, e));
     if (known) return copy(known, depth);
     const body = e.kind === 'block' && !e.keyword ? essentialOf(e.body) : undefined;
     if (body?.length === 1) return copy(body[0] as Expr, depth);
-    const made = withParts(body ? ({ ...e, body } as Expr) : e, (part) => copy(part, depth));
+    const made = mapChildren(body ? ({ ...e, body } as Expr) : e, (part) => copy(part, depth));
     const places = e.kind === 'call' ? { callee: quoted(e.callee), parens: undefined } : {};
     return Object.assign(
       made,
@@ -128,17 +128,17 @@ const isBranching = (e: Expr): boolean =>
 
 /** Whether the wrapper's body is a single call whose arguments involve no computation. */
 export const onlyForwards = (wrapper: Wrapper | undefined): boolean =>
-  wrapper?.body.kind === 'call' && !wrapper.body.args.some((e) => hasPart(e, 'call', 'binary', 'fn', 'field', 'case', 'if'));
+  wrapper?.body.kind === 'call' && !wrapper.body.args.some((e) => containsKind(e, 'call', 'binary', 'fn', 'field', 'case', 'if'));
 
 const wrappersOfFile = (file: FileFacts): readonly Wrapper[] => functionsIn(file).flatMap((def) => wrapperOf(def, file) ?? []);
 
-const named = (source: SourceFile, name: string): readonly Wrapper[] =>
-  unrecorded(() => source.derived(wrappersOfFile)).filter((wrapper) => wrapper.name.endsWith(`.${name}`));
+const lookUpWrappers = (source: SourceFile, name: string): readonly Wrapper[] =>
+  withoutRecording(() => source.derived(wrappersOfFile)).filter((wrapper) => wrapper.name.endsWith(`.${name}`));
 
-const question = defineQuestion('wrappers', named);
+const wrappersQuestion = defineQuestion('wrappers', lookUpWrappers);
 
 /** Returns the file's wrappers with this unqualified name. */
 export function wrappersIn(source: SourceFile, name: string): readonly Wrapper[] {
-  source.note?.(question, name);
-  return named(source, name);
+  source.note?.(wrappersQuestion, name);
+  return lookUpWrappers(source, name);
 }

@@ -2,11 +2,11 @@
 
 import { addToGroup, type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
 import { type Call, type Clause, children, descendants, type Expr, type Fn, isAtom, type Variable } from '../../elixir/ir';
-import { step } from '../../elixir/step-budget';
+import { countSteps } from '../../elixir/step-budget';
 import { contains, type Range } from '../../text/positions';
 
 /** How to reach a part of a value: the second element of a tuple, the value of a key, … */
-export type Step =
+export type PathStep =
   | { readonly step: 'tuple'; readonly index: number; readonly size: number }
   | { readonly step: 'list'; readonly index: number }
   | { readonly step: 'tail' }
@@ -14,9 +14,9 @@ export type Step =
   /** A part that cannot be addressed: a segment of a binary, or the value under a computed key. */
   | { readonly step: 'part' };
 
-export type Path = readonly Step[];
+export type Path = readonly PathStep[];
 
-export type Source =
+export type BindingSource =
   /** Part `path` of the value of `expr`. */
   | { readonly from: 'value'; readonly expr: Expr; readonly path: Path }
   /** Part `path` of one element of the collection `expr`. */
@@ -33,7 +33,7 @@ export interface Binding {
   readonly name: string;
   /** The variable in the pattern. */
   readonly at: Variable;
-  readonly source: Source;
+  readonly source: BindingSource;
   /** The branch or `fn` clause whose pattern binds the variable, if any. */
   readonly clause: Clause | undefined;
 }
@@ -64,7 +64,7 @@ export function callBehind(file: FileFacts, variable: Expr | undefined): Call | 
 }
 
 /** Returns the function parameter that the variable is bound to. Undefined if it holds only a part of one. */
-export function parameterBehind(file: FileFacts, variable: Expr | undefined): Extract<Source, { from: 'parameter' }> | undefined {
+export function parameterBehind(file: FileFacts, variable: Expr | undefined): Extract<BindingSource, { from: 'parameter' }> | undefined {
   const source = bindingOf(file, variable)?.source;
   return source?.from === 'parameter' && source.path.length === 0 ? source : undefined;
 }
@@ -86,7 +86,7 @@ export function bindingAt(file: FileFacts, e: Expr | undefined): Binding | undef
 /** Every use of a binding. */
 export function usesOf(file: FileFacts, binding: Binding): readonly Variable[] {
   const uses = bindingsAround(file, binding.at).uses.get(binding) ?? [];
-  step(uses.length);
+  countSteps(uses.length);
   return uses;
 }
 
@@ -118,7 +118,7 @@ export function bindingsUsedOutside(file: FileFacts, statements: readonly Expr[]
 function bindingsAround(file: FileFacts, e: Expr): Bindings {
   let top = e;
   const { parents, byId } = file;
-  step();
+  countSteps();
   for (let id = parents[e.id] ?? -1; id >= 0; id = parents[id] ?? -1) top = byId[id] as Expr;
   return bindingsBelow(top, file);
 }
@@ -137,10 +137,10 @@ function lookup(env: Env | undefined, name: string): Binding | undefined {
   return undefined;
 }
 
-const nested = (outer: Env): Env => ({ names: undefined, outer });
+const childScopeOf = (outer: Env): Env => ({ names: undefined, outer });
 
 /** Modules whose higher-order functions pass each element of their first argument to the callback, as its first parameter. */
-const elementFunctions = /^(?:Enum|Stream|Map|MapSet|Keyword|List|Task|Task\.Supervisor)$/;
+const iteratingModules = /^(?:Enum|Stream|Map|MapSet|Keyword|List|Task|Task\.Supervisor)$/;
 
 /** Resolves every variable below `top`, by walking the expressions in evaluation order. */
 class Bindings {
@@ -162,7 +162,7 @@ class Bindings {
   }
 
   private walk(e: Expr, env: Env): void {
-    step();
+    countSteps();
     switch (e.kind) {
       case 'atom':
       case 'alias':
@@ -186,61 +186,62 @@ class Bindings {
         this.bindPattern(e.pattern, (path) => ({ from: 'value', expr: e.value, path }), [], env, undefined);
         return;
       case 'fn':
-        for (const clause of e.clauses) this.bindClause(clause, nested(env), (index, path) => ({ from: 'argument', fn: e, index, path }));
+        for (const clause of e.clauses)
+          this.bindClause(clause, childScopeOf(env), (index, path) => ({ from: 'argument', fn: e, index, path }));
         return;
       case 'case':
         this.walk(e.subject, env);
-        for (const clause of e.clauses) this.bindClause(clause, nested(env), (_, path) => ({ from: 'value', expr: e.subject, path }));
+        for (const clause of e.clauses) this.bindClause(clause, childScopeOf(env), (_, path) => ({ from: 'value', expr: e.subject, path }));
         return;
       case 'cond':
         for (const clause of e.clauses) {
-          const own = nested(env);
+          const own = childScopeOf(env);
           for (const condition of clause.patterns) this.walk(condition, own);
           this.walk(clause.body, own);
         }
         return;
       case 'if':
         this.walk(e.condition, env);
-        if (e.consequent) this.walk(e.consequent, nested(env));
-        if (e.alternative) this.walk(e.alternative, nested(env));
+        if (e.consequent) this.walk(e.consequent, childScopeOf(env));
+        if (e.alternative) this.walk(e.alternative, childScopeOf(env));
         return;
       case 'with': {
-        const own = nested(env);
+        const own = childScopeOf(env);
         const failing: Expr[] = [];
         for (const step of e.steps) {
           if (step.kind === 'arrow') failing.push(step.value);
-          this.arrowOr(step, own, 'value');
+          this.walkStep(step, own, 'value');
         }
         this.walk(e.body, own);
         const only = failing.length === 1 ? failing[0] : undefined;
         for (const clause of e.otherwise) {
-          this.bindClause(clause, nested(env), (_, path) => (only ? { from: 'value', expr: only, path } : { from: 'failure' }));
+          this.bindClause(clause, childScopeOf(env), (_, path) => (only ? { from: 'value', expr: only, path } : { from: 'failure' }));
         }
         return;
       }
       case 'for': {
-        const own = nested(env);
-        for (const step of e.steps) this.arrowOr(step, own, 'element');
+        const own = childScopeOf(env);
+        for (const step of e.steps) this.walkStep(step, own, 'element');
         for (const option of e.options) this.walk(option.value, own);
         const initial = e.options.find((o) => isAtom(o.key, 'reduce'))?.value;
         for (const clause of e.clauses) {
-          this.bindClause(clause, nested(own), (_, path) => (initial ? { from: 'accumulator', initial, path } : { from: 'failure' }));
+          this.bindClause(clause, childScopeOf(own), (_, path) => (initial ? { from: 'accumulator', initial, path } : { from: 'failure' }));
         }
-        this.walk(e.body, nested(own));
+        this.walk(e.body, childScopeOf(own));
         return;
       }
       case 'receive':
-        for (const clause of e.clauses) this.bindClause(clause, nested(env), (_, path) => ({ from: 'message', path }));
+        for (const clause of e.clauses) this.bindClause(clause, childScopeOf(env), (_, path) => ({ from: 'message', path }));
         if (e.after) {
           this.walk(e.after.timeout, env);
-          this.walk(e.after.body, nested(env));
+          this.walk(e.after.body, childScopeOf(env));
         }
         return;
       case 'try':
-        this.walk(e.body, nested(env));
-        for (const clause of [...e.rescue, ...e.catch]) this.bindClause(clause, nested(env), () => ({ from: 'failure' }));
-        for (const clause of e.otherwise) this.bindClause(clause, nested(env), (_, path) => ({ from: 'value', expr: e.body, path }));
-        if (e.after) this.walk(e.after, nested(env));
+        this.walk(e.body, childScopeOf(env));
+        for (const clause of [...e.rescue, ...e.catch]) this.bindClause(clause, childScopeOf(env), () => ({ from: 'failure' }));
+        for (const clause of e.otherwise) this.bindClause(clause, childScopeOf(env), (_, path) => ({ from: 'value', expr: e.body, path }));
+        if (e.after) this.walk(e.after, childScopeOf(env));
         return;
       case 'call':
         this.walkCall(e, env);
@@ -250,7 +251,7 @@ class Bindings {
     }
   }
 
-  private arrowOr(step: Expr, env: Env, from: 'value' | 'element'): void {
+  private walkStep(step: Expr, env: Env, from: 'value' | 'element'): void {
     if (step.kind !== 'arrow') {
       this.walk(step, env);
       return;
@@ -260,7 +261,7 @@ class Bindings {
     if (step.guard) this.walk(step.guard, env);
   }
 
-  private bindClause(clause: Clause, env: Env, source: (index: number, path: Path) => Source): void {
+  private bindClause(clause: Clause, env: Env, source: (index: number, path: Path) => BindingSource): void {
     for (const [index, pattern] of clause.patterns.entries()) this.bindPattern(pattern, (path) => source(index, path), [], env, clause);
     if (clause.guard) this.walk(clause.guard, env);
     this.walk(clause.body, env);
@@ -278,10 +279,10 @@ class Bindings {
       }
       const reduces = /^(?:reduce|reduce_while|map_reduce|flat_map_reduce|foldl|foldr|scan)$/.test(call.name);
       for (const clause of arg.clauses) {
-        this.bindClause(clause, nested(env), (index, path): Source => {
+        this.bindClause(clause, childScopeOf(env), (index, path): BindingSource => {
           if (first && position > 0) {
             if (call.module === 'Kernel' && (call.name === 'then' || call.name === 'tap')) return { from: 'value', expr: first, path };
-            if (call.module && elementFunctions.test(call.module)) {
+            if (call.module && iteratingModules.test(call.module)) {
               if (index === 0) return { from: 'element', expr: first, path };
               const initial = call.args[1];
               if (reduces && index === 1 && initial && initial !== arg) return { from: 'accumulator', initial, path };
@@ -291,11 +292,11 @@ class Bindings {
         });
       }
     }
-    for (const block of call.blocks ?? []) this.walk(block, nested(env));
+    for (const block of call.blocks ?? []) this.walk(block, childScopeOf(env));
   }
 
-  private bindPattern(pattern: Expr, source: (path: Path) => Source, path: Path, env: Env, clause: Clause | undefined): void {
-    const into = (part: Expr, step: Step): void => this.bindPattern(part, source, [...path, step], env, clause);
+  private bindPattern(pattern: Expr, source: (path: Path) => BindingSource, path: Path, env: Env, clause: Clause | undefined): void {
+    const into = (part: Expr, step: PathStep): void => this.bindPattern(part, source, [...path, step], env, clause);
     switch (pattern.kind) {
       case 'variable': {
         // If a name occurs twice in a pattern, both have the same value, so the last occurrence is used.
@@ -346,7 +347,7 @@ class Bindings {
   }
 }
 
-function keyStep(key: Expr): Step {
+function keyStep(key: Expr): PathStep {
   if (key.kind === 'atom') return { step: 'key', key: key.value };
   if (key.kind === 'string' && key.parts.length === 1 && typeof key.parts[0] === 'string') return { step: 'key', key: key.parts[0] };
   return { step: 'part' };

@@ -2,29 +2,29 @@
 
 import type { FileFacts } from '../../elixir/facts';
 import { calledName, type Expr } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { hasAnyEffect } from '../../libraries/functions';
 import { branchEndsOf, definitionOf } from './data-flow';
 import { type Flow, traceBack } from './flow/backward';
 import { everything } from './flow/parts';
 
-const constructing =
+const constructorFunctions =
   /^(?:(?:Map|Keyword)\.(?:put|put_new|new|merge)|Kernel\.(?:struct!?|inspect|to_string)|Integer\.to_string|Enum\.concat|:erlang\.term_to_binary)$/;
 
-const isOpened = (e: Expr): boolean =>
+const isContainerOrBranch = (e: Expr): boolean =>
   e.kind === 'call'
-    ? constructing.test(calledName(e)) || doesAny(e, 'encodes')
+    ? constructorFunctions.test(calledName(e)) || hasAnyEffect(e, 'encodes')
     : /^(?:tuple|list|pair|map|string)$/.test(e.kind) || !!branchEndsOf(e);
 
 /** Stops at each expression that is not a container, and yields its definition, so that uses of one variable can be deduplicated. */
-const contents: Flow<Expr> = {
+const contentsFlow: Flow<Expr> = {
   from(file, e) {
     const made = e.kind === 'variable' ? definitionOf(file, e) : e;
-    return !isOpened(made) && made;
+    return !isContainerOrBranch(made) && made;
   },
   through: (file, e) => (e.kind === 'variable' ? [[definitionOf(file, e), [everything]]] : undefined),
 };
 
 /** The expressions that end up inside the value of `e`: elements of its tuples, lists and maps, wherever they are put together in the function. */
 export const containedIn = (file: FileFacts, e: Expr): readonly Expr[] => [
-  ...new Map(traceBack(file, contents, [[e, [everything]]]).sources.map(({ found, at }) => [found, at.e])).values(),
+  ...new Map(traceBack(file, contentsFlow, [[e, [everything]]]).sources.map(({ found, at }) => [found, at.e])).values(),
 ];

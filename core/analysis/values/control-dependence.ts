@@ -1,17 +1,17 @@
 /** Control dependence: the values and statements that decide whether an expression runs, within its function. */
 
-import { type FileFacts, type FunctionClause, stepsUpFrom } from '../../elixir/facts';
+import { ancestorPairsOf, type FileFacts, type FunctionClause } from '../../elixir/facts';
 import { atomOrTagOf, type Binary, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
-import { each, type Part, patternAround } from './flow/parts';
+import { type Part, patternAround, withPath } from './flow/parts';
 
 /** The values that branches, guards and function heads test on the way to `e`. */
 export const conditionsOf = (file: FileFacts, e: Expr): readonly Part[] =>
-  [...stepsUpFrom(file, e)].flatMap(([above, below]) => {
+  [...ancestorPairsOf(file, e)].flatMap(([above, below]) => {
     const owner = file.owners.get(above.id);
-    return owner ? testsOf(file, owner) : each(conditionsAt(above, below), []);
+    return owner ? testsOf(file, owner) : withPath(conditionsAt(above, below), []);
   });
 
-const upTo = (clauses: readonly Clause[], own: Expr) => clauses.slice(0, clauses.indexOf(own as Clause) + 1);
+const clausesUpTo = (clauses: readonly Clause[], own: Expr) => clauses.slice(0, clauses.indexOf(own as Clause) + 1);
 
 /** The values that `above` tests before it runs its part `below`. */
 export function conditionsAt(above: Expr, below: Expr): readonly Expr[] {
@@ -21,14 +21,14 @@ export function conditionsAt(above: Expr, below: Expr): readonly Expr[] {
     case 'binary':
       return below === above.right && /^(?:and|or|&&|\|\|)$/.test(above.operator) ? [above.left] : [];
     case 'case':
-      return below === above.subject ? [] : [above.subject, ...upTo(above.clauses, below).flatMap(({ guard }) => guard ?? [])];
+      return below === above.subject ? [] : [above.subject, ...clausesUpTo(above.clauses, below).flatMap(({ guard }) => guard ?? [])];
     case 'cond':
-      return upTo(above.clauses, below).flatMap(({ patterns }) => patterns);
+      return clausesUpTo(above.clauses, below).flatMap(({ patterns }) => patterns);
     case 'with':
     case 'for':
-      return before(above.steps, below).flatMap((step) => {
+      return stepsBefore(above.steps, below).flatMap((step) => {
         if (step.kind !== 'arrow') return above.kind === 'for' && step.kind !== 'match' ? step : [];
-        return [...(valuesIn(step.pattern).length > 0 ? [step.value] : []), ...(step.guard ? [step.guard] : [])];
+        return [...(testedValuesIn(step.pattern).length > 0 ? [step.value] : []), ...(step.guard ? [step.guard] : [])];
       });
     default:
       return [];
@@ -39,28 +39,32 @@ export function conditionsAt(above: Expr, below: Expr): readonly Expr[] {
 function testsOf(file: FileFacts, { def, clause: own }: FunctionClause): readonly Part[] {
   const tag = atomOrTagOf(own.patterns[0]);
   const clauses = def.clauses.map(({ clause }) => clause);
-  return upTo(clauses, own)
+  return clausesUpTo(clauses, own)
     .filter(({ patterns }) => def.callback === undefined || (atomOrTagOf(patterns[0]) ?? tag) === tag)
-    .flatMap(({ patterns, guard }) => [...each([guard], []), ...patterns.flatMap(valuesIn).map((value) => patternAround(file, value))]);
+    .flatMap(({ patterns, guard }) => [
+      ...withPath([guard], []),
+      ...patterns.flatMap(testedValuesIn).map((value) => patternAround(file, value)),
+    ]);
 }
 
 /** Returns the literals and pins that a pattern tests for. A nested `nil`, as in `{_count, nil}`, only describes a shape and is skipped. */
-export const valuesIn = (pattern: Expr): readonly Expr[] => {
-  if (pattern.kind === 'pair') return valuesIn(pattern.value);
+export const testedValuesIn = (pattern: Expr): readonly Expr[] => {
+  if (pattern.kind === 'pair') return testedValuesIn(pattern.value);
   if (/^(?:atom|integer|string|unary)$/.test(pattern.kind)) return [pattern];
-  return children(pattern).flatMap((part) => (isAtom(part, 'nil') ? [] : valuesIn(part)));
+  return children(pattern).flatMap((part) => (isAtom(part, 'nil') ? [] : testedValuesIn(part)));
 };
 
 /** Returns the statements that must complete before `e` runs. In a long block, only the first and last `statementLimit` of them. */
 export const statementsBefore = (file: FileFacts, e: Expr): readonly Expr[] =>
-  [...stepsUpFrom(file, e)].flatMap(([above, below]) => {
-    const all = before(above.kind === 'block' ? above.body : above.kind === 'with' ? above.steps : [], below);
+  [...ancestorPairsOf(file, e)].flatMap(([above, below]) => {
+    const all = stepsBefore(above.kind === 'block' ? above.body : above.kind === 'with' ? above.steps : [], below);
     return all.length > 2 * statementLimit ? [...all.slice(0, statementLimit), ...all.slice(-statementLimit)] : all;
   });
 
 const statementLimit = 12;
 
-const before = (steps: readonly Expr[], own: Expr): readonly Expr[] => (steps.includes(own) ? steps.slice(0, steps.indexOf(own)) : steps);
+const stepsBefore = (steps: readonly Expr[], own: Expr): readonly Expr[] =>
+  steps.includes(own) ? steps.slice(0, steps.indexOf(own)) : steps;
 
 const isConjunction = (e: Expr): e is Binary => e.kind === 'binary' && (e.operator === 'and' || e.operator === '&&');
 
@@ -68,7 +72,7 @@ const conjunctsOf = (e: Expr): readonly Expr[] => (isConjunction(e) ? [e.left, e
 
 /** The conditions that must hold for the value of `e` to matter. */
 export function premisesOf(file: FileFacts, e: Expr): readonly Expr[] {
-  return [...stepsUpFrom(file, e)].flatMap(([above, below]) => {
+  return [...ancestorPairsOf(file, e)].flatMap(([above, below]) => {
     if (above.kind === 'if') return above.consequent === below ? conjunctsOf(above.condition) : [];
     if (above.kind === 'clause') return above.guard ? conjunctsOf(above.guard) : [];
     return isConjunction(above) ? conjunctsOf(above) : [];

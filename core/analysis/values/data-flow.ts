@@ -1,6 +1,7 @@
 /** Basic data-flow helpers within a file: definitions, results, structural equality, dependence and evaluation order. */
 
 import {
+  ancestorPairsOf,
   callsTo,
   collect,
   type FileFacts,
@@ -11,12 +12,11 @@ import {
   fullNameOf,
   functionClauseOf,
   onceFor,
-  stepsUpFrom,
 } from '../../elixir/facts';
 import { arrowValuesOf, type Call, type Capture, type Clause, children, type Expr, keywordValue } from '../../elixir/ir';
-import { step } from '../../elixir/step-budget';
-import { type Binding, bindingOf, type Path, type Step } from './bindings';
-import { writtenTo } from './evaluation/attributes';
+import { countSteps } from '../../elixir/step-budget';
+import { type Binding, bindingOf, type Path, type PathStep } from './bindings';
+import { attributeValueOf } from './evaluation/attributes';
 
 /** The expressions whose value can be the value of `e`: the ends of its branches. */
 export function resultsOf(e: Expr): readonly Expr[] {
@@ -26,7 +26,7 @@ export function resultsOf(e: Expr): readonly Expr[] {
 }
 
 function addResults(e: Expr, results: Expr[]): void {
-  step();
+  countSteps();
   const parts = resultPartsOf(e);
   if (!parts) results.push(e);
   else for (const part of parts) if (part) addResults(part, results);
@@ -84,7 +84,7 @@ export const usingClausesOf = (file: FileFacts, def: FunctionDef): readonly Func
 /** Returns the argument at `index` of each call to the function in its file. */
 export function argumentsPassedTo(file: FileFacts, def: FunctionDef, index: number): readonly Expr[] {
   const calls = localCallsOf(file, def);
-  step(calls.length);
+  countSteps(calls.length);
   return collect(calls, ({ args }) => args[index] ?? []);
 }
 
@@ -101,13 +101,13 @@ export function clausesCalledBy(file: FileFacts, e: Expr): readonly Clause[] {
 }
 
 /** Whether all calls of the function are known: it is private and never captured. */
-export function everyCallSeen(file: FileFacts, def: FunctionDef): boolean {
+export function areAllCallsKnown(file: FileFacts, def: FunctionDef): boolean {
   return def.kind === 'defp' && !file.captures.has(fullNameOf(def));
 }
 
 /** Returns the function's only call, if all its calls are known and there is exactly one. */
 export function onlyCallOf(file: FileFacts, def: FunctionDef): Call | undefined {
-  const [call, other] = everyCallSeen(file, def) ? localCallsOf(file, def) : [];
+  const [call, other] = areAllCallsKnown(file, def) ? localCallsOf(file, def) : [];
   return other ? undefined : call;
 }
 
@@ -116,11 +116,11 @@ export function onlyCallOf(file: FileFacts, def: FunctionDef): Call | undefined 
  * matching clause with one result. Returns `e` itself if there is nothing to follow.
  */
 export function definitionOf(file: FileFacts, e: Expr, hops = 8): Expr {
-  const next = hops > 0 ? defining(file, e) : undefined;
+  const next = hops > 0 ? singleDefinitionOf(file, e) : undefined;
   return next && next !== e ? definitionOf(file, next, hops - 1) : e;
 }
 
-function defining(file: FileFacts, e: Expr): Expr | undefined {
+function singleDefinitionOf(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'match') return e.value;
   if (e.kind === 'block') return e.body.at(-1);
   const definitions = definitionsOf(file, e);
@@ -134,7 +134,7 @@ function defining(file: FileFacts, e: Expr): Expr | undefined {
 export function definitionsOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (e.kind === 'call') return clausesCalledBy(file, e).map(({ body }) => body);
   const source = bindingOf(file, e)?.source;
-  const value = e.kind === 'attribute' ? writtenTo(file, e) : source?.from === 'value' && partOf(source.expr, source.path);
+  const value = e.kind === 'attribute' ? attributeValueOf(file, e) : source?.from === 'value' && partOf(source.expr, source.path);
   return value ? [value] : [];
 }
 
@@ -145,7 +145,7 @@ export function partOf(e: Expr, path: Path): Expr | undefined {
   return at;
 }
 
-function directPart(e: Expr, step: Step): Expr | undefined {
+function directPart(e: Expr, step: PathStep): Expr | undefined {
   if (e.kind === 'match') return directPart(e.value, step);
   if (e.kind === 'block') {
     const last = e.body.at(-1);
@@ -158,10 +158,10 @@ function directPart(e: Expr, step: Step): Expr | undefined {
 
 /** Whether two expressions are the same code with the same values: equal structure, variables of the same binding. */
 export function sameValue(file: FileFacts, a: Expr, b: Expr): boolean {
-  step();
+  countSteps();
   if (a === b) return true;
-  const left = followed(file, a);
-  const right = followed(file, b);
+  const left = resolveVariable(file, a);
+  const right = resolveVariable(file, b);
   if (left === right) return true;
   if (left.kind !== right.kind) return false;
   if (left.kind === 'variable') return bindingOf(file, left) !== undefined && bindingOf(file, left) === bindingOf(file, right);
@@ -171,7 +171,7 @@ export function sameValue(file: FileFacts, a: Expr, b: Expr): boolean {
   return mine.length === theirs.length && mine.every((child, i) => sameValue(file, child, theirs[i] as Expr));
 }
 
-const constructors: ReadonlySet<Expr['kind']> = new Set(['tuple', 'list', 'pair', 'map', 'access']);
+const constructorKinds: ReadonlySet<Expr['kind']> = new Set(['tuple', 'list', 'pair', 'map', 'access']);
 
 /** Returns the label that distinguishes expressions of one kind, apart from their children. Undefined for kinds that are not compared. */
 export function labelOf(e: Expr): string | number | undefined {
@@ -180,14 +180,14 @@ export function labelOf(e: Expr): string | number | undefined {
   if (e.kind === 'alias' || e.kind === 'attribute' || e.kind === 'field') return e.name;
   if (e.kind === 'string' || e.kind === 'charlist') return JSON.stringify(e.parts.map((part) => typeof part === 'string' && part));
   if ('operator' in e) return e.operator;
-  return constructors.has(e.kind) ? '' : undefined;
+  return constructorKinds.has(e.kind) ? '' : undefined;
 }
 
 /** Resolves a variable to its definition, unless that is a call, `case`, `if` or block, whose value may differ between evaluations. */
-function followed(file: FileFacts, e: Expr): Expr {
+function resolveVariable(file: FileFacts, e: Expr): Expr {
   const [value] = e.kind === 'variable' ? definitionsOf(file, e) : [];
   if (value === undefined) return e;
-  if (value.kind === 'variable') return followed(file, value);
+  if (value.kind === 'variable') return resolveVariable(file, value);
   return value.kind === 'call' || value.kind === 'case' || value.kind === 'if' || value.kind === 'block' ? e : value;
 }
 
@@ -203,7 +203,7 @@ export function dependsOn(file: FileFacts, e: Expr, source: Expr): boolean {
 export const dependenciesOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => reachedFrom([e], (at) => inputsOf(file, at));
 
 /** Like `dependenciesOf`, but also follows attributes and the file's functions. Does not continue past an expression matching `isEnd`. */
-export const ingredientsOf = (file: FileFacts, e: Expr, isEnd?: (at: Expr) => boolean): readonly Expr[] => [
+export const dependenciesInFileOf = (file: FileFacts, e: Expr, isEnd?: (at: Expr) => boolean): readonly Expr[] => [
   ...reachedFrom([e], (at) => (isEnd?.(at) ? [] : [...inputsOf(file, at), ...definitionsOf(file, at)])),
 ];
 
@@ -211,7 +211,7 @@ export const ingredientsOf = (file: FileFacts, e: Expr, isEnd?: (at: Expr) => bo
 export function reachedFrom<Item>(start: Iterable<Item>, next: (item: Item) => Iterable<Item>): ReadonlySet<Item> {
   const reached = new Set(start);
   for (const item of reached) {
-    step();
+    countSteps();
     for (const each of next(item)) reached.add(each);
   }
   return reached;
@@ -234,7 +234,7 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
     case 'field':
     case 'pair':
     case 'atom':
-      step();
+      countSteps();
       return children(e);
     case 'clause':
       return resultsOf(e.body);
@@ -260,17 +260,17 @@ function sourcesOf({ source }: Binding): readonly Expr[] {
 export function precedes(file: FileFacts, first: Expr, second: Expr): boolean {
   // Ids are assigned in evaluation order.
   if (second.id < first.id) return false;
-  const above = new Map(stepsUpFrom(file, first));
+  const above = new Map(ancestorPairsOf(file, first));
   // Arguments are evaluated before the call that takes them.
   if (above.has(second)) return true;
-  for (const [ancestor, below] of stepsUpFrom(file, second)) {
+  for (const [ancestor, below] of ancestorPairsOf(file, second)) {
     const left = above.get(ancestor);
-    if (left) return ordered(ancestor, left, below);
+    if (left) return isEarlierSibling(ancestor, left, below);
   }
   return false;
 }
 
-function ordered(parent: Expr, first: Expr, second: Expr): boolean {
+function isEarlierSibling(parent: Expr, first: Expr, second: Expr): boolean {
   if (first === second) return false;
   if (isBranch(parent, first) && isBranch(parent, second)) return false;
   const parts = children(parent);
@@ -285,5 +285,5 @@ function isBranch(parent: Expr, child: Expr): boolean {
 
 /** Yields each branching expression around `e` (`branch`) and its arm that contains `e` (`within`), innermost first. */
 export function* branchesAround(file: FileFacts, e: Expr): Generator<{ readonly branch: Expr; readonly within: Expr | Clause }> {
-  for (const [branch, within] of stepsUpFrom(file, e)) if (isBranch(branch, within)) yield { branch, within };
+  for (const [branch, within] of ancestorPairsOf(file, e)) if (isBranch(branch, within)) yield { branch, within };
 }

@@ -1,11 +1,14 @@
 /** Groups of standard functions by what they return, for `origins.ts` and other value tracing. */
 import { type Call, type Expr, tupleItems } from '../../elixir/ir';
-import { functionsThat, libraryFunctionOf } from '../../libraries/functions';
+import { functionsWithEffect, libraryFunctionOf } from '../../libraries/functions';
 
 export type Clock = 'wall' | 'monotonic';
 
 /** Every function that reads a clock, for triggers. */
-export const clockReads = { wall: functionsThat('reads wall clock'), monotonic: functionsThat('reads monotonic clock') } as const;
+export const clockReads = {
+  wall: functionsWithEffect('reads wall clock'),
+  monotonic: functionsWithEffect('reads monotonic clock'),
+} as const;
 
 /** Whether the call reads a clock, and which. */
 export function clockOf(call: Call): Clock | undefined {
@@ -14,8 +17,8 @@ export function clockOf(call: Call): Clock | undefined {
 }
 
 /** Functions that return their first argument in another unit, order or form. */
-export const transparent: ReadonlySet<string> = new Set([
-  ...functionsThat('converts time'),
+export const conversionFunctions: ReadonlySet<string> = new Set([
+  ...functionsWithEffect('converts time'),
   'Kernel.round',
   'Kernel.trunc',
   'Kernel.floor',
@@ -42,7 +45,7 @@ export const transparent: ReadonlySet<string> = new Set([
   'Kernel.to_string',
 ]);
 /** Functions that return a subset of their first argument's elements. */
-export const filtering: ReadonlySet<string> = new Set([
+export const filterFunctions: ReadonlySet<string> = new Set([
   'Enum.filter',
   'Enum.reject',
   'List.delete',
@@ -52,7 +55,7 @@ export const filtering: ReadonlySet<string> = new Set([
   'Enum.slice',
 ]);
 /** Functions that return the size of their first argument. */
-export const counting: ReadonlySet<string> = new Set([
+export const sizeFunctions: ReadonlySet<string> = new Set([
   'Kernel.length',
   'Enum.count',
   'MapSet.size',
@@ -62,7 +65,7 @@ export const counting: ReadonlySet<string> = new Set([
 ]);
 
 /** Functions that read application configuration or an environment variable. */
-export const settings: ReadonlySet<string> = new Set([
+export const settingReaders: ReadonlySet<string> = new Set([
   'Application.get_env',
   'Application.fetch_env',
   'Application.fetch_env!',
@@ -73,11 +76,11 @@ export const settings: ReadonlySet<string> = new Set([
   'System.fetch_env!',
 ]);
 
-export const namesThisNode = (e: Expr): boolean =>
+export const isOwnNodeCall = (e: Expr): boolean =>
   e.kind === 'call' && e.args.length === 0 && /^(?:Kernel\.node|Node\.self|:erlang\.node)$/.test(`${e.module}.${e.name}`);
 
 /** Functions that send a message after a delay. */
-export const timers = ['Process.send_after', ':erlang.send_after', ':timer.send_after'];
+export const timerFunctions = ['Process.send_after', ':erlang.send_after', ':timer.send_after'];
 
 /** The functions that a call or a tuple names by module and atom: `:ra.start` of `:rpc.call(node, :ra, :start, [])` and of `{:ra, :start, []}`. */
 export const functionsNamedBy = (e: Expr): readonly string[] =>

@@ -7,19 +7,20 @@ import { definitionOf } from './data-flow';
 import { type Origin, originsOf } from './origins';
 
 export const guardsNothing = (file: FileFacts, call: Call): boolean =>
-  call.module === ':global' ? /^(?:trans|set_lock)$/.test(call.name) && !hasRealRequester(file, call) : isExempt(call);
+  call.module === ':global' ? /^(?:trans|set_lock)$/.test(call.name) && !mayHaveDistinctRequester(file, call) : isExemptByArgument(call);
 
 /** Whether the library table's entry does not apply, because the call's first argument is listed in its `notFor`. */
-export const isExempt = (call: Call): boolean => libraryFunctionOf(call)?.notFor?.some((atom) => isAtom(call.args[0], atom)) ?? false;
+export const isExemptByArgument = (call: Call): boolean =>
+  libraryFunctionOf(call)?.notFor?.some((atom) => isAtom(call.args[0], atom)) ?? false;
 
 /** Names that suggest a value that differs from caller to caller. */
 const requesterName = /(?:^|[_.:])(?:pid|owner|from|ref|node|caller|holder|requester(?:_id)?)\W*$/i;
 
 /** Whether the lock id of `:global.trans` or `:global.set_lock` names a requester that differs from caller to caller, or may do so. */
-export function hasRealRequester(file: FileFacts, call: Call): boolean {
+export function mayHaveDistinctRequester(file: FileFacts, call: Call): boolean {
   const id = call.args[0] && definitionOf(file, call.args[0]);
   const requester = tupleItems(id, 2)[1];
-  return requester === undefined || differs(file, requester);
+  return requester === undefined || mayDifferPerCaller(file, requester);
 }
 
 /** Whether a `:global` lock is taken only on `[node()]`, and so is local to this node. */
@@ -31,11 +32,11 @@ export function isLocalLock(file: FileFacts, call: Call): boolean {
   return only?.kind === 'call' && (only.name === 'node' || only.name === 'self') && only.args.length === 0 && others.length === 0;
 }
 
-const differs = (file: FileFacts, e: Expr): boolean => originsOf(file, e).some((origin) => mayDiffer(file, e, origin));
+const mayDifferPerCaller = (file: FileFacts, e: Expr): boolean => originsOf(file, e).some((origin) => mayDiffer(file, e, origin));
 
 function mayDiffer(file: FileFacts, requester: Expr, origin: Origin): boolean {
   if (origin.kind === 'constant')
-    return (origin.at.kind === 'tuple' || origin.at.kind === 'list') && origin.at.items.some((item) => differs(file, item));
+    return (origin.at.kind === 'tuple' || origin.at.kind === 'list') && origin.at.items.some((item) => mayDifferPerCaller(file, item));
   if (origin.kind === 'setting') return false;
   if (origin.kind === 'call') return !isKeyOf(file, requester, origin.at);
   if (origin.kind !== 'parameter' && origin.kind !== 'field') return true;
@@ -51,5 +52,5 @@ const keyName = /(?:^|_)(?:name|key)$/;
 /** Whether the call appears to compute a key that is equal for all callers, such as `table_name(module)`. */
 function isKeyOf(file: FileFacts, requester: Expr, call: Call): boolean {
   const isNamed = keyName.test(call.name) || (requester.kind === 'variable' && keyName.test(requester.name));
-  return isNamed && call.args.length > 0 && call.args.every((arg) => !differs(file, arg));
+  return isNamed && call.args.length > 0 && call.args.every((arg) => !mayDifferPerCaller(file, arg));
 }

@@ -2,14 +2,14 @@
 
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
-import { step } from '../../elixir/step-budget';
+import { countSteps } from '../../elixir/step-budget';
 
 /** The words of every name in an expression, in lower case: `Enum.count(state.granted_votes)` → count, state, granted, votes. */
 export const wordsOf = (...exprs: readonly Expr[]): ReadonlySet<string> =>
   new Set(exprs.flatMap((root) => [...descendants(root)].flatMap(namesIn)).flatMap(wordsIn));
 
 function namesIn(e: Expr): readonly string[] {
-  step();
+  countSteps();
   if (e.kind === 'call') return /^(?:Kernel|Enum|Map|MapSet|List|Keyword)$/.test(e.module ?? '') ? [e.name] : [e.name, e.module ?? ''];
   return e.kind === 'atom' ? [e.value] : 'name' in e && /^(?:variable|field|attribute|alias|capture)$/.test(e.kind) ? [e.name] : [];
 }
@@ -29,10 +29,10 @@ export const hasWord = (name: string, word: RegExp): boolean => wordsIn(name).so
 export const snakeCaseOf = (name: string): string => name.replace(/(?<=[a-z\d])(?=[A-Z])/g, '_').toLowerCase();
 
 /** Whether the name suggests a lock: `with_lock`, `lock_account`. */
-export const namesLock = (name: string): boolean => hasWord(name, /^(?:lock(?:s|ed)?|mutex)$/);
+export const isLockName = (name: string): boolean => hasWord(name, /^(?:lock(?:s|ed)?|mutex)$/);
 
 /** Whether the name suggests exclusive ownership: a lease, leadership or a lock. */
-export const namesLease = (name: string): boolean => hasWord(name, /^(?:leases?|leader(?:ship)?|lock|mutex)$/);
+export const isLeaseName = (name: string): boolean => hasWord(name, /^(?:leases?|leader(?:ship)?|lock|mutex)$/);
 
 /** Whether the name suggests a pid or reference, which as a key is unique to one process. */
-export const namesProcess = (name: string): boolean => /(?:^|_)(?:pid|ref|parent|caller)$/.test(name);
+export const isPidOrRefName = (name: string): boolean => /(?:^|_)(?:pid|ref|parent|caller)$/.test(name);

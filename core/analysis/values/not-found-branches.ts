@@ -2,7 +2,7 @@
 
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { answersOf } from './result-branches';
+import { resultOccurrencesOf } from './result-branches';
 
 /** A lookup call, and the value that it returns when nothing is found. */
 interface Lookup {
@@ -12,7 +12,7 @@ interface Lookup {
 
 /** Returns the branches that run when nothing was found, wherever the result is tested: `case`, `with`, `if`, `||`. */
 export function notFoundBranches(file: FileFacts, lookup: Lookup): readonly Expr[] {
-  return answersOf(file, lookup.call).flatMap((answer) => branchesFor(file, answer, lookup));
+  return resultOccurrencesOf(file, lookup.call).flatMap((answer) => branchesFor(file, answer, lookup));
 }
 
 function branchesFor(file: FileFacts, answer: Expr, { absent }: Lookup): readonly Expr[] {

@@ -5,14 +5,14 @@
 
 import { type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
 import { type Call, calledName, children, type Expr, type List } from '../../elixir/ir';
-import { step } from '../../elixir/step-budget';
+import { countSteps } from '../../elixir/step-budget';
 import { isMulti } from '../../libraries/ecto';
-import { doesAny, libraryFunctionOf } from '../../libraries/functions';
-import type { Path, Step } from './bindings';
+import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
+import type { Path, PathStep } from './bindings';
 import { calledFunction } from './data-flow';
-import { type End, type Flow, parameterAt, traceBack, type Visit } from './flow/backward';
-import { each, type Selectors } from './flow/parts';
-import { type Clock, clockOf, counting, filtering, namesThisNode, settings, transparent } from './known-functions';
+import { type Flow, parameterAt, type TraceEnd, traceBack, type Visit } from './flow/backward';
+import { type Selectors, withPath } from './flow/parts';
+import { type Clock, clockOf, conversionFunctions, filterFunctions, isOwnNodeCall, settingReaders, sizeFunctions } from './known-functions';
 
 export type Origin =
   /** A clock reading. `shifted`: an offset was added or subtracted, as for a deadline or the start of a window. */
@@ -39,7 +39,7 @@ export type Origin =
   | { readonly kind: 'unknown' };
 
 const unknown: readonly Origin[] = [{ kind: 'unknown' }];
-const answersIn = onceFor((_: FileFacts) => new Map<Expr, readonly Origin[]>());
+const originsMemoFor = onceFor((_: FileFacts) => new Map<Expr, readonly Origin[]>());
 
 /** A value with more origins than this is treated as unknown. */
 const originLimit = 64;
@@ -49,8 +49,8 @@ let depth = 0;
 
 /** Returns every origin that the value can have in this file. Memoized per expression. */
 export function originsOf(file: FileFacts, e: Expr): readonly Origin[] {
-  step();
-  const memo = answersIn(file);
+  countSteps();
+  const memo = originsMemoFor(file);
   const before = memo.get(e);
   if (before || depth >= depthLimit) return before ?? unknown;
   // A value that depends on itself (a recursive function) is unknown.
@@ -58,8 +58,11 @@ export function originsOf(file: FileFacts, e: Expr): readonly Origin[] {
   let origins: readonly Origin[] | undefined;
   depth++;
   try {
-    const { sources, ends } = traceBack(file, kinds, [[e, []]]);
-    origins = unique([...ends.flatMap((end) => ofEnd(file, end)), ...sources.flatMap(({ found, at }) => found.map((o) => partOf(o, at)))]);
+    const { sources, ends } = traceBack(file, originFlow, [[e, []]]);
+    origins = unique([
+      ...ends.flatMap((end) => originAtTraceEnd(file, end)),
+      ...sources.flatMap(({ found, at }) => found.map((o) => narrowOrigin(o, at))),
+    ]);
     return origins;
   } finally {
     depth--;
@@ -90,11 +93,11 @@ function unique(origins: readonly Origin[]): readonly Origin[] {
 /**
  * Stops at callback parameters, so state and messages count as parameters. Also stops at library calls, unless they only convert a value.
  */
-const kinds: Flow<readonly Origin[]> = {
+const originFlow: Flow<readonly Origin[]> = {
   limit: 300,
   stopAt: (file, e) => parameterAt(file, e)?.owner.def.callback !== undefined,
   from(file, e, path) {
-    if (e.kind === 'call') return calledFunction(file, e) || isConverted(e, path) ? undefined : callOrigins(file, e);
+    if (e.kind === 'call') return calledFunction(file, e) || isPassThroughCall(e, path) ? undefined : callOrigins(file, e);
     if (e.kind === 'binary')
       return /^(?:\|\||or|&&|and)$/.test(e.operator) || parameterAt(file, e)
         ? undefined
@@ -104,33 +107,34 @@ const kinds: Flow<readonly Origin[]> = {
     return (path.length === 0 || mayComeFrom(file, e.tail, 'nodes')) && listOrigins(file, e);
   },
   through(file, e, path) {
-    if (e.kind === 'call' && !calledFunction(file, e) && e.name !== 'then' && transparent.has(calledName(e)))
-      return each([e.args[0]], path);
+    if (e.kind === 'call' && !calledFunction(file, e) && e.name !== 'then' && conversionFunctions.has(calledName(e)))
+      return withPath([e.args[0]], path);
     const operands = /^(?:string|charlist|unary)$/.test(e.kind) ? children(e) : [];
-    return operands.length > 0 ? each(operands, path) : undefined;
+    return operands.length > 0 ? withPath(operands, path) : undefined;
   },
 };
 
-const isConverted = (call: Call, path: Selectors): boolean =>
-  transparent.has(calledName(call)) || /^Kernel\.(?:max|min)$/.test(calledName(call)) || (isMulti(call) && path.length > 0);
+const isPassThroughCall = (call: Call, path: Selectors): boolean =>
+  conversionFunctions.has(calledName(call)) || /^Kernel\.(?:max|min)$/.test(calledName(call)) || (isMulti(call) && path.length > 0);
 
-function ofEnd(file: FileFacts, { kind, at }: End): Origin {
+function originAtTraceEnd(file: FileFacts, { kind, at }: TraceEnd): Origin {
   const parameter = parameterAt(file, at.e);
-  if (parameter && kind !== 'literal') return partOf({ kind: 'parameter', clause: parameter.owner, index: parameter.index, path: [] }, at);
-  if (kind === 'message') return partOf({ kind, path: [] }, at);
-  if (kind === 'call' && at.e.kind === 'call') return partOf({ kind, at: at.e, path: [] }, at);
+  if (parameter && kind !== 'literal')
+    return narrowOrigin({ kind: 'parameter', clause: parameter.owner, index: parameter.index, path: [] }, at);
+  if (kind === 'message') return narrowOrigin({ kind, path: [] }, at);
+  if (kind === 'call' && at.e.kind === 'call') return narrowOrigin({ kind, at: at.e, path: [] }, at);
   const isConstant = (kind === 'literal' && !/^(?:for|sigil|bitstring|call)$/.test(at.e.kind)) || at.e.kind === 'capture';
-  return partOf(isConstant ? { kind: 'constant', at: at.e } : { kind: 'unknown' }, at);
+  return narrowOrigin(isConstant ? { kind: 'constant', at: at.e } : { kind: 'unknown' }, at);
 }
 
-function stepOf(selector: string): Step {
+function stepOf(selector: string): PathStep {
   if (selector.startsWith('.')) return { step: 'key', key: selector.slice(1) };
   const [index, size] = selector.split(/[/:]/).map(Number);
   return size && index !== undefined ? { step: 'tuple', index, size } : selector === 'item' ? { step: 'list', index: 0 } : { step: 'part' };
 }
 
 /** Narrows an origin to the part at the visit's path. */
-function partOf(origin: Origin, at: Visit): Origin {
+function narrowOrigin(origin: Origin, at: Visit): Origin {
   if (at.path.length === 0) return origin;
   const path = at.path.map(stepOf);
   if ('path' in origin) return { ...origin, path: [...origin.path, ...path] };
@@ -148,11 +152,11 @@ const hasThisNode = (file: FileFacts, list: Expr): boolean =>
   list.kind === 'list' && list.items.some((e) => mayComeFrom(file, e, 'this-node'));
 
 /** Returns the origins with `marks` set on those of one kind. */
-const marked = <Kind extends Origin['kind']>(origins: readonly Origin[], kind: Kind, marks: Partial<Extract<Origin, { kind: Kind }>>) =>
+const withMarks = <Kind extends Origin['kind']>(origins: readonly Origin[], kind: Kind, marks: Partial<Extract<Origin, { kind: Kind }>>) =>
   origins.map((o): Origin => (o.kind === kind ? { ...o, ...marks } : o));
 
 const listOrigins = (file: FileFacts, list: List): readonly Origin[] =>
-  marked(list.tail ? originsOf(file, list.tail) : [], 'nodes', hasThisNode(file, list) ? { self: true } : {});
+  withMarks(list.tail ? originsOf(file, list.tail) : [], 'nodes', hasThisNode(file, list) ? { self: true } : {});
 
 function binaryOrigins(file: FileFacts, operator: string, left: Expr, right: Expr, e: Expr): readonly Origin[] {
   if (!/^(?:[-+*/]|\+\+|--|<>)$/.test(operator)) return [{ kind: 'constant', at: e }];
@@ -162,9 +166,9 @@ function binaryOrigins(file: FileFacts, operator: string, left: Expr, right: Exp
   switch (operator) {
     case '+': {
       if (both.some(isClock))
-        return a.some(isClock) && b.some(isClock) ? unknown : marked(both.filter(isClock), 'clock', { shifted: true });
+        return a.some(isClock) && b.some(isClock) ? unknown : withMarks(both.filter(isClock), 'clock', { shifted: true });
       const counted = nodes.filter((o) => o.counted);
-      return counted.length > 0 && (isOne(left) || isOne(right)) ? marked(counted, 'nodes', { self: true }) : both;
+      return counted.length > 0 && (isOne(left) || isOne(right)) ? withMarks(counted, 'nodes', { self: true }) : both;
     }
     case '-':
       return both.some(isClock) ? clockDifference(a, b, e) : both;
@@ -172,9 +176,9 @@ function binaryOrigins(file: FileFacts, operator: string, left: Expr, right: Exp
     case '/':
       return allOrigins(b, (o) => o.kind === 'constant') ? a : allOrigins(a, (o) => o.kind === 'constant') ? b : both;
     case '++':
-      return nodes.length > 0 ? marked(nodes, 'nodes', hasThisNode(file, left) || hasThisNode(file, right) ? { self: true } : {}) : both;
+      return nodes.length > 0 ? withMarks(nodes, 'nodes', hasThisNode(file, left) || hasThisNode(file, right) ? { self: true } : {}) : both;
     case '--':
-      return marked(a, 'nodes', { part: true });
+      return withMarks(a, 'nodes', { part: true });
     default:
       return both;
   }
@@ -186,7 +190,7 @@ const isOne = (e: Expr): boolean => e.kind === 'integer' && e.value === 1;
 function clockDifference(a: readonly Origin[], b: readonly Origin[], e: Expr): readonly Origin[] {
   const [left, right] = [a.find(isClock), b.find(isClock)];
   if (left && right) return left.clock === right.clock ? [{ kind: 'duration', clock: left.clock, at: e }] : unknown;
-  return left && allOrigins(b, (o) => o.kind === 'constant' || o.kind === 'setting') ? marked(a, 'clock', { shifted: true }) : unknown;
+  return left && allOrigins(b, (o) => o.kind === 'constant' || o.kind === 'setting') ? withMarks(a, 'clock', { shifted: true }) : unknown;
 }
 
 function callOrigins(file: FileFacts, call: Call): readonly Origin[] {
@@ -197,18 +201,20 @@ function callOrigins(file: FileFacts, call: Call): readonly Origin[] {
   const nodes = nodesOrigin(call);
   if (nodes) return [nodes];
   if (libraryFunctionOf(call)?.waits) return [{ kind: 'remote', at: call, path: [] }];
-  if (settings.has(name)) return [{ kind: 'setting', at: call }];
-  if (namesThisNode(call)) return [{ kind: 'this-node', at: call }];
+  if (settingReaders.has(name)) return [{ kind: 'setting', at: call }];
+  if (isOwnNodeCall(call)) return [{ kind: 'this-node', at: call }];
   if (name === 'Kernel.self' || name === ':erlang.self') return [{ kind: 'self', at: call }];
   if (name === 'Kernel.make_ref' || name === ':erlang.make_ref') return [{ kind: 'reference', at: call }];
   if (first && second && /^Kernel\.(?:\+\+?|--?)$/.test(name)) return binaryOrigins(file, call.name, first, second, call);
-  if (first && doesAny(call, 'shifts time')) return marked(originsOf(file, first), 'clock', { shifted: true });
-  if (first && second && doesAny(call, 'subtracts time')) {
+  if (first && hasAnyEffect(call, 'shifts time')) return withMarks(originsOf(file, first), 'clock', { shifted: true });
+  if (first && second && hasAnyEffect(call, 'subtracts time')) {
     const [a, b] = [originsOf(file, first), originsOf(file, second)];
     return a.some(isClock) && b.some(isClock) ? clockDifference(a, b, call) : unknown;
   }
-  if (first && counting.has(name)) return marked(originsOf(file, first), 'nodes', { counted: true });
-  return first && filtering.has(name) ? marked(originsOf(file, first), 'nodes', { part: true }) : [{ kind: 'call', at: call, path: [] }];
+  if (first && sizeFunctions.has(name)) return withMarks(originsOf(file, first), 'nodes', { counted: true });
+  return first && filterFunctions.has(name)
+    ? withMarks(originsOf(file, first), 'nodes', { part: true })
+    : [{ kind: 'call', at: call, path: [] }];
 }
 
 /** Returns a `nodes` origin if the call lists the nodes or members that this node can see. */

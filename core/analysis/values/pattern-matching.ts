@@ -46,17 +46,20 @@ export function shapeOfPattern(e: Expr | undefined, resolve?: (attribute: Expr) 
 }
 
 /** Whether some value has both shapes. */
-export function overlap(a: Shape, b: Shape): boolean {
+export function shapesOverlap(a: Shape, b: Shape): boolean {
   if (a === undefined || b === undefined) return true;
   if (typeof a === 'string' || typeof b === 'string') return a === b;
-  if (isTuple(a) || isTuple(b)) return isTuple(a) && isTuple(b) && a.length === b.length && a.every((item, at) => overlap(item, b[at]));
+  if (isTuple(a) || isTuple(b))
+    return isTuple(a) && isTuple(b) && a.length === b.length && a.every((item, at) => shapesOverlap(item, b[at]));
   return (
-    a.kind === b.kind && overlap(a.name, b.name) && Object.entries(a.fields ?? {}).every(([key, field]) => overlap(field, b.fields?.[key]))
+    a.kind === b.kind &&
+    shapesOverlap(a.name, b.name) &&
+    Object.entries(a.fields ?? {}).every(([key, field]) => shapesOverlap(field, b.fields?.[key]))
   );
 }
 
 /** Whether the pattern may match the value. False only if it certainly cannot. */
-export const mayMatch = (pattern: Expr | undefined, value: Shape): boolean => overlap(shapeOfPattern(pattern), value);
+export const mayMatch = (pattern: Expr | undefined, value: Shape): boolean => shapesOverlap(shapeOfPattern(pattern), value);
 
 /** Whether a clause matches the value by its first pattern and its guard; undefined where that is not certain. */
 export function clauseMatches(
@@ -66,7 +69,10 @@ export function clauseMatches(
 ): boolean | undefined {
   if (!pattern) return undefined;
   const shape = shapeOf(pattern);
-  if (!overlap(shape, value) || (guard && fails(guard, new Map(variablesOf(pattern, value).map(([{ name }, part]) => [name, part])))))
+  if (
+    !shapesOverlap(shape, value) ||
+    (guard && guardCertainlyFails(guard, new Map(variablesOf(pattern, value).map(([{ name }, part]) => [name, part]))))
+  )
     return false;
   return (
     (!guard && (wholePatterns(pattern).every(({ kind }) => kind === 'variable') || (shape !== undefined && shape === value))) || undefined
@@ -82,7 +88,7 @@ export function variablesOf(pattern: Expr, value: Shape): readonly (readonly [Va
 const typeTest = /^is_(?:atom|tuple|pid|reference|port|map|struct|list|binary|bitstring|number|integer|float|function)$/;
 
 /** Whether a guard is certainly false. Only atoms and tuples are tested. */
-function fails(guard: Expr, variables: ReadonlyMap<string, Shape>): boolean {
+function guardCertainlyFails(guard: Expr, variables: ReadonlyMap<string, Shape>): boolean {
   const of = (e: Expr | undefined): Shape => (e?.kind === 'variable' ? variables.get(e.name) : shapeOfPattern(e));
   const isAnyAtom = (shape: Shape): boolean => typeof shape === 'object' && !isTuple(shape) && shape.kind === 'atom';
   if (guard.kind === 'call') {
@@ -92,10 +98,10 @@ function fails(guard: Expr, variables: ReadonlyMap<string, Shape>): boolean {
   }
   if (guard.kind !== 'binary') return false;
   const { operator, left, right } = guard;
-  if (operator === 'and') return fails(left, variables) || fails(right, variables);
-  if (operator === 'or' || operator === 'when') return fails(left, variables) && fails(right, variables);
-  if (operator === 'in') return right.kind === 'list' && !right.tail && right.items.every((item) => !overlap(of(left), of(item)));
-  return /^===?$/.test(operator) && (isAnyAtom(of(left)) || isAnyAtom(of(right)) || !overlap(of(left), of(right)));
+  if (operator === 'and') return guardCertainlyFails(left, variables) || guardCertainlyFails(right, variables);
+  if (operator === 'or' || operator === 'when') return guardCertainlyFails(left, variables) && guardCertainlyFails(right, variables);
+  if (operator === 'in') return right.kind === 'list' && !right.tail && right.items.every((item) => !shapesOverlap(of(left), of(item)));
+  return /^===?$/.test(operator) && (isAnyAtom(of(left)) || isAnyAtom(of(right)) || !shapesOverlap(of(left), of(right)));
 }
 
 /** The first clause of a callback that may match the message. */
@@ -103,15 +109,16 @@ export const clauseMatching = (def: FunctionDef | undefined, message: Shape): Fu
   def?.clauses.find(({ clause }) => clauseMatches(clause, message) !== false);
 
 /** Whether a pattern names the tag: `{:badrpc, reason}`. */
-export const namesTag = (pattern: Expr, tag: string): boolean => wholePatterns(pattern).some((side) => tagOf(side) === tag);
+export const patternHasTag = (pattern: Expr, tag: string): boolean => wholePatterns(pattern).some((side) => tagOf(side) === tag);
 
 /** The patterns that match the whole value: both sides of `%{} = state`. */
 export const wholePatterns = (pattern: Expr): readonly Expr[] =>
   pattern.kind === 'match' ? [pattern.pattern, pattern.value].flatMap(wholePatterns) : [pattern];
 
 /** The variables to which a pattern binds the whole value. */
-export const variablesNaming = (pattern: Expr | undefined) => (pattern ? wholePatterns(pattern) : []).filter((e) => e.kind === 'variable');
+export const wholeValueVariables = (pattern: Expr | undefined) =>
+  (pattern ? wholePatterns(pattern) : []).filter((e) => e.kind === 'variable');
 
 /** Returns the name of a variable bound to the whole value, ignoring names that start with `_` or `&`. */
 export const nameInPattern = (pattern: Expr | undefined): string | undefined =>
-  variablesNaming(pattern).find(({ name }) => !/^[_&]/.test(name))?.name;
+  wholeValueVariables(pattern).find(({ name }) => !/^[_&]/.test(name))?.name;

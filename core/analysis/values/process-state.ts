@@ -15,7 +15,11 @@ export interface StateAccess {
   readonly range: Range;
 }
 
-const nested: Readonly<Record<string, string>> = { 'Kernel.get_in': 'get', 'Kernel.put_in': 'put', 'Kernel.pop_in': 'pop' };
+const mapFunctionByAccessMacro: Readonly<Record<string, string>> = {
+  'Kernel.get_in': 'get',
+  'Kernel.put_in': 'put',
+  'Kernel.pop_in': 'pop',
+};
 
 /** Recognises `Map.put(state.codes, id, code)`, `state.codes[id]`, `put_in(state.codes[id], code)` and `get_in(state, [:codes, id])`. */
 export function stateAccessOf(file: FileFacts, e: Expr): StateAccess | undefined {
@@ -24,31 +28,31 @@ export function stateAccessOf(file: FileFacts, e: Expr): StateAccess | undefined
   if (e.kind === 'access' && e.key.kind !== 'atom') {
     const holder = parentOf(file, e);
     const isPath = holder?.kind === 'call' && holder.args[0] === e && /^(?:put|pop|update)_in$/.test(holder.name);
-    return isPath ? undefined : access('get', stateNamed(file, e.subject), [e.key], { start: e.subject.range.end, end: e.range.end });
+    return isPath ? undefined : access('get', stateIdOf(file, e.subject), [e.key], { start: e.subject.range.end, end: e.range.end });
   }
   if (e.kind !== 'call') return undefined;
   const [map, keys, ...rest] = e.args;
-  if (e.module === 'Map') return access(e.name, stateNamed(file, map), e.args.slice(1), e.callee);
-  const name = e.module === 'Kernel' ? nested[calledName(e)] : undefined;
+  if (e.module === 'Map') return access(e.name, stateIdOf(file, map), e.args.slice(1), e.callee);
+  const name = e.module === 'Kernel' ? mapFunctionByAccessMacro[calledName(e)] : undefined;
   if (name === undefined) return undefined;
   const path = keys?.kind === 'list' && e.args.length === (name === 'put' ? 3 : 2) ? keys.items : undefined;
   const key = path ? path.at(-1) : map?.kind === 'access' ? map.key : undefined;
   if (!key || key.kind === 'atom') return undefined;
-  if (path) return access(name, below(stateNamed(file, map), path.slice(0, -1)), [key, ...rest], e.callee);
-  return map?.kind === 'access' ? access(name, stateNamed(file, map.subject), [key, ...e.args.slice(1)], e.callee) : undefined;
+  if (path) return access(name, appendKeys(stateIdOf(file, map), path.slice(0, -1)), [key, ...rest], e.callee);
+  return map?.kind === 'access' ? access(name, stateIdOf(file, map.subject), [key, ...e.args.slice(1)], e.callee) : undefined;
 }
 
 /** Appends atom keys to a state id. Undefined for a computed key, which selects an entry rather than a nested store. */
-const below = (state: string | undefined, keys: readonly (Expr | undefined)[]): string | undefined =>
+const appendKeys = (state: string | undefined, keys: readonly (Expr | undefined)[]): string | undefined =>
   keys.reduce((above, key) => (above !== undefined && key?.kind === 'atom' ? `${above} ${key.value}` : undefined), state);
 
-function stateNamed(file: FileFacts, e: Expr | undefined, hops = 6): string | undefined {
+function stateIdOf(file: FileFacts, e: Expr | undefined, hops = 6): string | undefined {
   if (!e || hops === 0) return undefined;
-  const of = (part: Expr | undefined) => stateNamed(file, part, hops - 1);
+  const of = (part: Expr | undefined) => stateIdOf(file, part, hops - 1);
   const at = (state: string | undefined, fields: readonly string[]) => state && [state, ...fields].join(' ');
   if (e.kind === 'field') return at(of(e.subject), [e.name]);
-  if (e.kind === 'access') return below(of(e.subject), [e.key]);
-  if (e.kind === 'call') return /^Map\.(?:get|fetch!)$/.test(calledName(e)) ? below(of(e.args[0]), [e.args[1]]) : undefined;
+  if (e.kind === 'access') return appendKeys(of(e.subject), [e.key]);
+  if (e.kind === 'call') return /^Map\.(?:get|fetch!)$/.test(calledName(e)) ? appendKeys(of(e.args[0]), [e.args[1]]) : undefined;
   const binding = bindingOf(file, e);
   if (!binding || !('path' in binding.source)) return undefined;
   const fields = binding.source.path.map((part) => (part.step === 'key' ? part.key : '_'));
@@ -66,19 +70,19 @@ function stateBoundBy(file: FileFacts, { source, at }: Binding, of: (e: Expr | u
   const call = fn?.kind === 'fn' ? parentOf(file, fn) : undefined;
   if (call?.kind !== 'call') return undefined;
   const [first, second] = call.args;
-  if (calledName(call) === 'Map.update!' || calledName(call) === 'Map.update') return below(of(first), [second]);
-  if (calledName(call) === 'Kernel.update_in') return below(of(first), second?.kind === 'list' ? second.items : []);
-  const agent = call.module === 'Agent' && first ? usualName(file, first) : undefined;
+  if (calledName(call) === 'Map.update!' || calledName(call) === 'Map.update') return appendKeys(of(first), [second]);
+  if (calledName(call) === 'Kernel.update_in') return appendKeys(of(first), second?.kind === 'list' ? second.items : []);
+  const agent = call.module === 'Agent' && first ? defaultProcessNameOf(file, first) : undefined;
   return agent?.kind === 'alias' ? agent.name : undefined;
 }
 
 /** Resolves a process name that callers or tests can override to its default: that of a parameter or an option. */
-export function usualName(file: FileFacts, given: Expr, hops = 4): Expr {
+export function defaultProcessNameOf(file: FileFacts, given: Expr, hops = 4): Expr {
   const name = definitionOf(file, given);
   const parameter = parameterBehind(file, name);
   const written = parameter?.clause.def.clauses.map(({ defaults }) => defaults.get(parameter.index)).find(Boolean);
   const otherwise = optionDefault(name) ?? written;
-  return otherwise && hops > 0 ? usualName(file, otherwise, hops - 1) : name;
+  return otherwise && hops > 0 ? defaultProcessNameOf(file, otherwise, hops - 1) : name;
 }
 
 /** Returns `default` in `Keyword.get(options, :name, default)` or `options[:name] || default`. */

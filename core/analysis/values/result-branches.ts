@@ -6,7 +6,7 @@ import { bindingAt, usesOf, usesOfPattern } from './bindings';
 import { resultsOf } from './data-flow';
 
 /** The call, and every use of the variable that it is bound to. */
-export function answersOf(file: FileFacts, call: Expr): readonly Expr[] {
+export function resultOccurrencesOf(file: FileFacts, call: Expr): readonly Expr[] {
   const parent = parentOf(file, call);
   const binding = parent?.kind === 'match' ? bindingAt(file, parent.pattern) : undefined;
   // The match itself is a condition in `if pid = whereis(name)`.
@@ -21,7 +21,7 @@ export interface Branch {
 
 /** Returns the `case` and `with` branches that match on the call's result. */
 export function branchesFor(file: FileFacts, call: Call): readonly Branch[] {
-  return answersOf(file, call).flatMap((answer): readonly Branch[] => {
+  return resultOccurrencesOf(file, call).flatMap((answer): readonly Branch[] => {
     const parent = parentOf(file, answer);
     const holder = parent?.kind === 'arrow' && parent.value === answer ? parentOf(file, parent) : parent;
     const clauses = holder?.kind === 'case' && holder.subject === answer ? holder.clauses : holder?.kind === 'with' ? holder.otherwise : [];
@@ -33,7 +33,7 @@ export function branchesFor(file: FileFacts, call: Call): readonly Branch[] {
 }
 
 /** Whether the pattern is an `{:error, …}` tuple. */
-export function takesError(pattern: Expr): boolean {
+export function isErrorPattern(pattern: Expr): boolean {
   return tagOf(pattern) === 'error';
 }
 

@@ -6,21 +6,21 @@ import { applyEdits, contains, indentationAt, type Range, type TextEdit } from '
 import { parameterOf } from './bindings';
 
 /** The name of the slot that a variable becomes; undefined keeps the variable. */
-export type Slots = (variable: Expr) => string | number | undefined;
+export type SlotNamer = (variable: Expr) => string | number | undefined;
 
 export const parameterSlots =
-  (file: FileFacts): Slots =>
+  (file: FileFacts): SlotNamer =>
   (variable) =>
     parameterOf(file, variable);
 
 /** Matches a slot: its name between two Unicode noncharacters. A leading `(` marks an operand, and `^` a pinned variable. */
-const slots = /\uFDE0([(^]?)([^\uFDE0\uFDE1]*)\uFDE1/g;
+const slotPattern = /\uFDE0([(^]?)([^\uFDE0\uFDE1]*)\uFDE1/g;
 
 /** Returns the source of `e` with `edits` applied and variables replaced by slots, dedented to column 0. */
-export function templateOf(file: FileFacts, e: Expr, slotOf: Slots, edits: readonly TextEdit[] = []): string {
+export function templateOf(file: FileFacts, e: Expr, slotOf: SlotNamer, edits: readonly TextEdit[] = []): string {
   const marks = [...descendants(e)].flatMap((part): TextEdit[] => {
     const name = part.kind === 'variable' && !edits.some(({ range }) => contains(range, part.range)) ? slotOf(part) : undefined;
-    return name === undefined ? [] : [{ range: part.range, newText: `\uFDE0${placeOf(file, part)}${name}\uFDE1` }];
+    return name === undefined ? [] : [{ range: part.range, newText: `\uFDE0${slotMarkerOf(file, part)}${name}\uFDE1` }];
   });
   const [first = e, last = first] = e.kind === 'block' ? [e.body[0], e.body.at(-1)] : [];
   const { start } = first.range;
@@ -31,7 +31,7 @@ export function templateOf(file: FileFacts, e: Expr, slotOf: Slots, edits: reado
 
 const shifted = ({ start, end }: Range, by: number): Range => ({ start: start - by, end: end - by });
 
-function placeOf(file: FileFacts, variable: Expr): string {
+function slotMarkerOf(file: FileFacts, variable: Expr): string {
   const parent = parentOf(file, variable);
   if (parent?.kind === 'unary' && parent.operator === '^') return '^';
   const isPiped = parent?.kind === 'call' && parent.piped && parent.args[0] === variable;
@@ -54,12 +54,12 @@ export const defaultsOf = (file: FileFacts, { clause, defaults }: FunctionClause
   clause.patterns.map((_, at) => defaults.get(at)).map((e) => e && textOf(file, e.range));
 
 /** The name of each slot, as often as it occurs. */
-export const slotsIn = (template: string): readonly string[] => [...template.matchAll(slots)].map(([, , name = '']) => name);
+export const slotsIn = (template: string): readonly string[] => [...template.matchAll(slotPattern)].map(([, , name = '']) => name);
 
 /** Substitutes code for each slot. Undefined if a slot has no value, or if something other than a variable would be pinned. */
-export function filled(template: string, codeFor: (slot: string) => string | undefined): string | undefined {
+export function fillTemplate(template: string, codeFor: (slot: string) => string | undefined): string | undefined {
   let isWhole = true;
-  const code = template.replace(slots, (_, place: string, name: string) => {
+  const code = template.replace(slotPattern, (_, place: string, name: string) => {
     const value = codeFor(name) ?? '';
     if (value === '' || (place === '^' && !/^[a-z]\w*$/.test(value))) isWhole = false;
     return place === '(' ? asOperand(value) : value;

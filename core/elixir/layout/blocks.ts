@@ -8,21 +8,21 @@ import {
   indentOf,
   isMultiline,
   isTouched,
+  type LayoutContext,
+  type LayoutStep,
   moveToNewLine,
   onOneLine,
   operatorOf,
-  type Page,
-  type Step,
   sourceOf,
 } from './page';
 
 /** Returns the next formatting step for the edited blocks, outermost first, or undefined if none is needed. */
-export function nextBlockStep(page: Page): Step | undefined {
+export function nextBlockStep(page: LayoutContext): LayoutStep | undefined {
   const open = [page.tree.root];
   for (let node = open.pop(); node; node = open.pop()) {
     const step = keywordsToBlock(page, node) ?? breakAssignment(page, node) ?? joinAssignment(page, node) ?? breakClauses(page, node);
     if (step && (!page.isConfined || step.every(({ range }) => isTouched(page, range)))) return step;
-    const gap = separate(page, node);
+    const gap = separateStatements(page, node);
     if (gap) return gap;
     open.push(...node.kids.filter((kid) => isTouched(page, kid)).reverse());
   }
@@ -32,7 +32,7 @@ export function nextBlockStep(page: Page): Step | undefined {
 const hasBlock = (node: SyntaxNode): boolean => node.kind === 'call' && node.kids.at(-1)?.kind === 'do_block';
 
 /** `def f, do: (a; b)` and `if x, do: case … end` become `do … end`. */
-function keywordsToBlock(page: Page, node: SyntaxNode): Step | undefined {
+function keywordsToBlock(page: LayoutContext, node: SyntaxNode): LayoutStep | undefined {
   const args = node.kind === 'call' ? node.kids[1] : undefined;
   const [head, keywords] = args?.kind === 'arguments' ? args.kids.slice(-2) : [];
   if (!args || !head || keywords?.kind !== 'keywords' || args.end !== keywords.end) return undefined;
@@ -61,7 +61,7 @@ function keywordsToBlock(page: Page, node: SyntaxNode): Step | undefined {
 }
 
 /** Moves a multi-line right-hand side (`case … end`, a pipeline, a call) to the line below its `=`. */
-function breakAssignment(page: Page, node: SyntaxNode): Step | undefined {
+function breakAssignment(page: LayoutContext, node: SyntaxNode): LayoutStep | undefined {
   const [left, right] = node.kids;
   if (operatorOf(page, node) !== '=' || !left || !right || !onOneLine(page, left.end, right.start)) return undefined;
   const movesDown = right.kind === 'call' || right.kind === 'binary_operator';
@@ -69,7 +69,7 @@ function breakAssignment(page: Page, node: SyntaxNode): Step | undefined {
 }
 
 /** Moves a right-hand side back onto the line of its `=` if it now fits. */
-function joinAssignment(page: Page, node: SyntaxNode): Step | undefined {
+function joinAssignment(page: LayoutContext, node: SyntaxNode): LayoutStep | undefined {
   const [left, right] = node.kids;
   if (operatorOf(page, node) !== '=' || !left || !right || onOneLine(page, left.end, right.start) || !isTouched(page, right))
     return undefined;
@@ -78,7 +78,7 @@ function joinAssignment(page: Page, node: SyntaxNode): Step | undefined {
 }
 
 /** If one clause spans several lines, puts every clause body on its own line, with blank lines between the clauses. */
-function breakClauses(page: Page, node: SyntaxNode): Step | undefined {
+function breakClauses(page: LayoutContext, node: SyntaxNode): LayoutStep | undefined {
   const clauses = node.kids.filter(({ kind }) => kind === 'stab_clause');
   if (!clauses.some((clause) => isMultiline(page, clause) && isTouched(page, node))) return undefined;
   const isLoneFn = node.kind === 'anonymous_function' && clauses.length === 1;
@@ -89,25 +89,25 @@ function breakClauses(page: Page, node: SyntaxNode): Step | undefined {
     if (isLoneFn) return breakFn(page, node, indentOf(page, node.start));
     return moveToNewLine(page, { start: first.start, end: body.kids.at(-1)?.end ?? first.end }, columnOf(page, clause.start) + 2);
   }
-  return firstOf(clauses, (before, after) => blankLineBetween(page, before, after));
+  return firstStepBetween(clauses, (before, after) => blankLineBetween(page, before, after));
 }
 
 /** Breaks `fn x -> body end` so that the body and `end` each start a line. */
-export function breakFn(page: Page, fn: SyntaxNode, column: number): Step | undefined {
+export function breakFn(page: LayoutContext, fn: SyntaxNode, column: number): LayoutStep | undefined {
   const statements = fn.kids[0]?.kids.find(({ kind }) => kind === 'body')?.kids ?? [];
   const [first, last] = [statements[0], statements.at(-1)];
   if (!first || !last || fn.kids.length > 1) return undefined;
   return [...moveToNewLine(page, { start: first.start, end: last.end }, column + 2), breakAt(page, fn.end - 'end'.length, column)];
 }
 
-const holdsStatements = (page: Page, node: SyntaxNode): boolean =>
+const holdsStatements = (page: LayoutContext, node: SyntaxNode): boolean =>
   node === page.tree.root || /^(?:body|block|(?:do|else|after)_block)$/.test(node.kind);
 
 /** Adds blank lines around a multi-line statement, except below an attribute or a comment. Collapses repeated blank lines. */
-function separate(page: Page, node: SyntaxNode): Step | undefined {
+function separateStatements(page: LayoutContext, node: SyntaxNode): LayoutStep | undefined {
   if (!holdsStatements(page, node)) return undefined;
   const statements = node.kids.filter(({ kind }) => kind !== 'stab_clause' && !kind.endsWith('_block'));
-  return firstOf(statements, (before, after) => {
+  return firstStepBetween(statements, (before, after) => {
     if (!isTouched(page, before) && !isTouched(page, after)) return undefined;
     if (page.isConfined && ![before, after].some((each) => isMultiline(page, each) && beginsInEdit(page, each))) return undefined;
     const between = page.text.slice(before.end, after.start);
@@ -118,9 +118,9 @@ function separate(page: Page, node: SyntaxNode): Step | undefined {
   });
 }
 
-const beginsInEdit = (page: Page, { start }: SyntaxNode): boolean => isTouched(page, { start, end: start + 1 });
+const beginsInEdit = (page: LayoutContext, { start }: SyntaxNode): boolean => isTouched(page, { start, end: start + 1 });
 
-function blankLineBetween({ text }: Page, before: SyntaxNode, after: SyntaxNode): Step | undefined {
+function blankLineBetween({ text }: LayoutContext, before: SyntaxNode, after: SyntaxNode): LayoutStep | undefined {
   const end = text.slice(before.start, before.end).trimEnd().length + before.start;
   const between = text.slice(end, after.start);
   const next = between.indexOf('\n');
@@ -128,7 +128,10 @@ function blankLineBetween({ text }: Page, before: SyntaxNode, after: SyntaxNode)
   return [{ range: { start: end + next + 1, end: end + next + 1 }, newText: lineEnding(text) }];
 }
 
-function firstOf(nodes: readonly SyntaxNode[], stepFor: (before: SyntaxNode, after: SyntaxNode) => Step | undefined): Step | undefined {
+function firstStepBetween(
+  nodes: readonly SyntaxNode[],
+  stepFor: (before: SyntaxNode, after: SyntaxNode) => LayoutStep | undefined,
+): LayoutStep | undefined {
   for (const [index, after] of nodes.entries()) {
     const before = nodes[index - 1];
     const step = before && stepFor(before, after);

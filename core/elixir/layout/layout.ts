@@ -7,12 +7,12 @@ import { applyEdits, type Range, type TextEdit } from '../../text/positions';
 import { loadParser } from '../parser';
 import { nextBlockStep } from './blocks';
 import { nextBreak } from './long-lines';
-import { lineEnd, lineStart, type Page } from './page';
+import { type LayoutContext, lineEnd, lineStart } from './page';
 
 /** The `line_length` of `mix format` unless a project sets one. */
 export const defaultWidth = 98;
 
-export interface Draft {
+export interface LayoutDraft {
   readonly text: string;
   /** The ranges of `text` that an edit changed. */
   readonly changed: readonly Range[];
@@ -22,7 +22,7 @@ export interface Draft {
 
 export interface Layout {
   /** Formats the changed lines. A draft with a syntax error is returned as is. With `isConfined`, neighbouring lines are not adjusted. */
-  layOut(draft: Draft, width: number, isConfined?: boolean): Draft;
+  layOut(draft: LayoutDraft, width: number, isConfined?: boolean): LayoutDraft;
   parses(text: string): boolean;
 }
 
@@ -39,13 +39,17 @@ export async function loadLayout(): Promise<Layout> {
       for (let steps = 0; steps < maxSteps && !tree.broken; steps++) {
         const { text, changed, marks } = draft;
         const touched = changed.map(({ start, end }) => ({ start: lineStart(text, start), end: lineEnd(text, end) }));
-        const page: Page = { text, tree, width, touched, isConfined };
+        const page: LayoutContext = { text, tree, width, touched, isConfined };
         const step = nextBlockStep(page) ?? nextBreak(page);
         if (!step) break;
         const after = applyEdits(text, step);
         tree = read(after);
         if (tree.broken || after === text) break;
-        draft = { text: after, changed: touched.map((range) => moved(range, step)), marks: marks.map((range) => moved(range, step)) };
+        draft = {
+          text: after,
+          changed: touched.map((range) => rangeAfterEdits(range, step)),
+          marks: marks.map((range) => rangeAfterEdits(range, step)),
+        };
       }
       return draft;
     },
@@ -53,7 +57,7 @@ export async function loadLayout(): Promise<Layout> {
 }
 
 /** Maps a range to its position after the edits. Text inserted at either end stays outside the range. */
-function moved({ start, end }: Range, edits: readonly TextEdit[]): Range {
+function rangeAfterEdits({ start, end }: Range, edits: readonly TextEdit[]): Range {
   const growth = (before: readonly TextEdit[]): number =>
     before.reduce((sum, { range, newText }) => sum + newText.length - (range.end - range.start), 0);
   const from = start + growth(edits.filter(({ range }) => range.end <= start));

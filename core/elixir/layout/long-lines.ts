@@ -8,22 +8,22 @@ import {
   columnOf,
   indentOf,
   isHeredoc,
+  type LayoutContext,
+  type LayoutStep,
   lineEnd,
   lineStart,
   moveToNewLine,
   onOneLine,
   operatorOf,
-  type Page,
-  type Step,
 } from './page';
 
 /** A line that is too long, without its trailing comment. */
-interface Line extends Range {
-  readonly page: Page;
+interface LongLine extends Range {
+  readonly page: LayoutContext;
 }
 
 /** Returns the next break for an edited line that is too long, or undefined if no such line can be broken. */
-export function nextBreak(page: Page): Step | undefined {
+export function nextBreak(page: LayoutContext): LayoutStep | undefined {
   const { text, tree, width } = page;
   for (const touched of page.touched) {
     for (let start = touched.start; start < touched.end; start = text.indexOf('\n', start) + 1 || text.length) {
@@ -38,12 +38,12 @@ export function nextBreak(page: Page): Step | undefined {
   return undefined;
 }
 
-const isOn = ({ start, end }: Line, offset: number): boolean => start <= offset && offset <= end;
+const isOnLine = ({ start, end }: LongLine, offset: number): boolean => start <= offset && offset <= end;
 
-const fitsUpTo = ({ page }: Line, offset: number): boolean => columnOf(page, offset) <= page.width;
+const fitsUpTo = ({ page }: LongLine, offset: number): boolean => columnOf(page, offset) <= page.width;
 
 /** Breaks the line at `node`, or else at one of its descendants. `nesting` is the column for the node's closing bracket. */
-function breakWithin(line: Line, node: SyntaxNode, nesting: number): Step | undefined {
+function breakWithin(line: LongLine, node: SyntaxNode, nesting: number): LayoutStep | undefined {
   if (/^(?:string|charlist|sigil|quoted_atom)$/.test(node.kind)) return undefined;
   const own = breakNode(line, node, nesting);
   if (own) return own;
@@ -57,20 +57,21 @@ function breakWithin(line: Line, node: SyntaxNode, nesting: number): Step | unde
   return undefined;
 }
 
-function nestingOf(line: Line, parent: SyntaxNode, kid: SyntaxNode, nesting: number): number {
+function nestingOf(line: LongLine, parent: SyntaxNode, kid: SyntaxNode, nesting: number): number {
   const { page } = line;
-  if (!isOn(line, kid.start)) return nesting;
-  if (parent.kind === 'tuple') return isOn(line, parent.start) ? columnOf(page, parent.start) + 1 : nesting;
+  if (!isOnLine(line, kid.start)) return nesting;
+  if (parent.kind === 'tuple') return isOnLine(line, parent.start) ? columnOf(page, parent.start) + 1 : nesting;
   if (operatorOf(page, parent) === 'when' && kid === parent.kids[1]) return columnOf(page, kid.start);
   const isBare = parent.kind === 'arguments' && !hasParentheses(page, parent) && kid.kind !== 'keywords';
   // In `@options [`, the closing bracket aligns with the `@`, not with the argument.
-  const hangs = kid === parent.kids.at(-1) && (kid.kind === 'list' || kid.kind === 'map') && isOn(line, parent.start);
+  const hangs = kid === parent.kids.at(-1) && (kid.kind === 'list' || kid.kind === 'map') && isOnLine(line, parent.start);
   return isBare && !hangs ? columnOf(page, parent.start) : nesting;
 }
 
-const hasParentheses = ({ text }: Page, args: SyntaxNode): boolean => text[args.start] === '(' && args.kids[0]?.start !== args.start;
+const hasParentheses = ({ text }: LayoutContext, args: SyntaxNode): boolean =>
+  text[args.start] === '(' && args.kids[0]?.start !== args.start;
 
-function breakNode(line: Line, node: SyntaxNode, nesting: number): Step | undefined {
+function breakNode(line: LongLine, node: SyntaxNode, nesting: number): LayoutStep | undefined {
   const { page } = line;
   switch (node.kind) {
     case 'binary_operator':
@@ -78,19 +79,19 @@ function breakNode(line: Line, node: SyntaxNode, nesting: number): Step | undefi
     case 'call':
       return breakBareCall(line, node, nesting);
     case 'arguments':
-      return hasParentheses(page, node) && isOn(line, node.start) ? breakArguments(line, node, nesting) : undefined;
+      return hasParentheses(page, node) && isOnLine(line, node.start) ? breakArguments(line, node, nesting) : undefined;
     case 'list':
     case 'map':
-      return isOn(line, node.start) ? breakItems(line, node, nesting) : undefined;
+      return isOnLine(line, node.start) ? breakItems(line, node, nesting) : undefined;
     case 'tuple':
       return breakTuple(line, node);
     case 'pair':
       return breakBeforeValue(line, node.kids[0], node.kids[1], nesting);
     case 'anonymous_function':
-      return isOn(line, node.start) && isOn(line, node.end) ? breakFn(page, node, nesting) : undefined;
+      return isOnLine(line, node.start) && isOnLine(line, node.end) ? breakFn(page, node, nesting) : undefined;
     case 'stab_clause': {
       const first = node.kids.find(({ kind }) => kind === 'body')?.kids[0];
-      return first && isOn(line, node.start) && isOn(line, first.start) ? moveToNewLine(page, first, nesting + 2) : undefined;
+      return first && isOnLine(line, node.start) && isOnLine(line, first.start) ? moveToNewLine(page, first, nesting + 2) : undefined;
     }
     default:
       return undefined;
@@ -98,7 +99,7 @@ function breakNode(line: Line, node: SyntaxNode, nesting: number): Step | undefi
 }
 
 /** Whether a value may stay on the line and break inside, as a list, map or `fn` does where its opening fits. */
-function opensOnLine(line: Line, value: SyntaxNode): boolean {
+function opensOnLine(line: LongLine, value: SyntaxNode): boolean {
   const { page } = line;
   if (value.kind === 'string' || value.kind === 'sigil') return isHeredoc(page, value);
   const opening = { list: '[', map: '{', anonymous_function: '->' }[value.kind as string];
@@ -107,16 +108,21 @@ function opensOnLine(line: Line, value: SyntaxNode): boolean {
 }
 
 /** Moves the value of `key: value` or `pattern = value` to the next line. */
-function breakBeforeValue(line: Line, left: SyntaxNode | undefined, value: SyntaxNode | undefined, nesting: number): Step | undefined {
-  if (!left || !value || !isOn(line, left.end - 1) || !isOn(line, value.start) || opensOnLine(line, value)) return undefined;
+function breakBeforeValue(
+  line: LongLine,
+  left: SyntaxNode | undefined,
+  value: SyntaxNode | undefined,
+  nesting: number,
+): LayoutStep | undefined {
+  if (!left || !value || !isOnLine(line, left.end - 1) || !isOnLine(line, value.start) || opensOnLine(line, value)) return undefined;
   return moveToNewLine(line.page, value, nesting + 2);
 }
 
-function breakOperator(line: Line, node: SyntaxNode, nesting: number): Step | undefined {
+function breakOperator(line: LongLine, node: SyntaxNode, nesting: number): LayoutStep | undefined {
   const { page } = line;
   const [left, right] = node.kids;
   const operator = operatorOf(page, node);
-  if (!left || !right || operator === undefined || !isOn(line, left.end) || !isOn(line, right.start)) return undefined;
+  if (!left || !right || operator === undefined || !isOnLine(line, left.end) || !isOnLine(line, right.start)) return undefined;
   const at = page.text.indexOf(operator, left.end);
   if (operator === '|>') return pipesOf(page, node).map((pipe) => breakAt(page, pipe, nesting));
   if (operator === 'when') {
@@ -128,10 +134,10 @@ function breakOperator(line: Line, node: SyntaxNode, nesting: number): Step | un
   if (/^(?:in|not in|\.\.|\/\/|\\\\|::|\|)$/.test(operator) || !fitsUpTo(line, at + operator.length)) return undefined;
   if (/^(?:==|!=|===|!==|=~|<-)$/.test(operator) && opensOnLine(line, right)) return undefined;
   // An operator chain that continues from the previous line keeps its indentation.
-  return moveToNewLine(page, right, isOn(line, node.start) ? nesting + 2 : indentOf(page, line.start));
+  return moveToNewLine(page, right, isOnLine(line, node.start) ? nesting + 2 : indentOf(page, line.start));
 }
 
-function pipesOf(page: Page, node: SyntaxNode): readonly number[] {
+function pipesOf(page: LayoutContext, node: SyntaxNode): readonly number[] {
   const [left] = node.kids;
   return left && operatorOf(page, node) === '|>' ? [...pipesOf(page, left), page.text.indexOf('|>', left.end)] : [];
 }
@@ -140,11 +146,11 @@ const itemsOf = (nodes: readonly SyntaxNode[]): readonly SyntaxNode[] =>
   nodes.flatMap((node) => (node.kind === 'keywords' ? node.kids : node));
 
 /** Breaks a call without parentheses, such as `def f(x), do: …`, `config :app, key: value` or `with a <- b, c <- d do`. */
-function breakBareCall(line: Line, { kids: [, args] }: SyntaxNode, nesting: number): Step | undefined {
+function breakBareCall(line: LongLine, { kids: [, args] }: SyntaxNode, nesting: number): LayoutStep | undefined {
   const { page } = line;
-  if (args?.kind !== 'arguments' || hasParentheses(page, args) || !isOn(line, args.start)) return undefined;
+  if (args?.kind !== 'arguments' || hasParentheses(page, args) || !isOnLine(line, args.start)) return undefined;
   const last = args.kids.at(-1);
-  if (!last || !isOn(line, last.start) || args.kids.length < 2) return undefined;
+  if (!last || !isOnLine(line, last.start) || args.kids.length < 2) return undefined;
   // After a generator the keywords line up with it.
   const column = args.kids.some((arg) => operatorOf(page, arg) === '<-') ? columnOf(page, args.start) : nesting + 2;
   if (last.kind === 'keywords') return last.kids.flatMap((pair) => moveToNewLine(page, pair, column));
@@ -152,21 +158,21 @@ function breakBareCall(line: Line, { kids: [, args] }: SyntaxNode, nesting: numb
   return args.kids.slice(1).flatMap((arg) => moveToNewLine(page, arg, columnOf(page, args.start)));
 }
 
-function breakArguments(line: Line, args: SyntaxNode, nesting: number): Step | undefined {
+function breakArguments(line: LongLine, args: SyntaxNode, nesting: number): LayoutStep | undefined {
   const { page } = line;
   const [last, beforeLast] = [args.kids.at(-1), args.kids.at(-2)];
-  if (!last || !isOn(line, args.kids[0]?.start ?? 0) || !fitsUpTo(line, args.start + 1)) return undefined;
-  if (isOn(line, last.start) && opensOnLine(line, last)) return undefined;
+  if (!last || !isOnLine(line, args.kids[0]?.start ?? 0) || !fitsUpTo(line, args.start + 1)) return undefined;
+  if (isOnLine(line, last.start) && opensOnLine(line, last)) return undefined;
   const closing = breakAt(page, args.end - 1, nesting);
-  const keepsOthers = last.kind === 'keywords' && beforeLast && isOn(line, beforeLast.end) && fitsUpTo(line, beforeLast.end + 1);
+  const keepsOthers = last.kind === 'keywords' && beforeLast && isOnLine(line, beforeLast.end) && fitsUpTo(line, beforeLast.end + 1);
   return [...itemsOf(keepsOthers ? [last] : args.kids).flatMap((arg) => moveToNewLine(page, arg, nesting + 2)), closing];
 }
 
-function breakItems(line: Line, node: SyntaxNode, nesting: number): Step | undefined {
+function breakItems(line: LongLine, node: SyntaxNode, nesting: number): LayoutStep | undefined {
   const { page } = line;
   const content = node.kind === 'map' ? node.kids.find(({ kind }) => kind === 'map_content') : node;
   const [first, ...others] = itemsOf(content?.kids ?? []);
-  if (!first || !isOn(line, first.start)) return undefined;
+  if (!first || !isOnLine(line, first.start)) return undefined;
   const closing = breakAt(page, node.end - 1, nesting);
   const [base, updates] = node.kind === 'map' && operatorOf(page, first) === '|' ? first.kids : [];
   if (!base || !updates) return [...[first, ...others].flatMap((item) => moveToNewLine(page, item, nesting + 2)), closing];
@@ -183,18 +189,18 @@ function breakItems(line: Line, node: SyntaxNode, nesting: number): Step | undef
  * Breaks a tuple before the first item that does not fit. Trailing keywords count as one item, and are split only once they are on their
  * own line.
  */
-function breakTuple(line: Line, node: SyntaxNode): Step | undefined {
+function breakTuple(line: LongLine, node: SyntaxNode): LayoutStep | undefined {
   const { page } = line;
   const [items, last] = [node.kids, node.kids.at(-1)];
   if (
     last?.kind === 'keywords' &&
     last.kids.length > 1 &&
-    isOn(line, last.start) &&
-    isOn(line, last.end) &&
-    !isOn(line, items.at(-2)?.end ?? last.start)
+    isOnLine(line, last.start) &&
+    isOnLine(line, last.end) &&
+    !isOnLine(line, items.at(-2)?.end ?? last.start)
   )
     return last.kids.slice(1).flatMap((pair) => moveToNewLine(page, pair, columnOf(page, last.start)));
-  const item = items.find(({ start, end }) => isOn(line, start) && !fitsUpTo(line, Math.min(end + 1, line.end)));
+  const item = items.find(({ start, end }) => isOnLine(line, start) && !fitsUpTo(line, Math.min(end + 1, line.end)));
   const before = item && items[items.indexOf(item) - 1];
   if (!item || !before || !onOneLine(page, before.end, item.start) || lineStart(page.text, item.start) !== line.start) return undefined;
   return moveToNewLine(page, item, columnOf(page, node.start) + 1);

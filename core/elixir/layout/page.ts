@@ -3,7 +3,7 @@
 import { indentationAt, lineEnding, overlaps, type Range, type TextEdit } from '../../text/positions';
 import type { SyntaxNode, SyntaxTree } from '../node';
 
-export interface Page {
+export interface LayoutContext {
   readonly text: string;
   readonly tree: SyntaxTree;
   /** The `line_length` of the formatter. */
@@ -15,7 +15,7 @@ export interface Page {
 }
 
 /** Formatting edits that must be applied together. */
-export type Step = readonly TextEdit[];
+export type LayoutStep = readonly TextEdit[];
 
 export const lineStart = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
 
@@ -25,33 +25,33 @@ export function lineEnd(text: string, offset: number): number {
   return text[next - 1] === '\r' ? Math.max(offset, next - 1) : next;
 }
 
-export const columnOf = ({ text }: Page, offset: number): number => [...text.slice(lineStart(text, offset), offset)].length;
+export const columnOf = ({ text }: LayoutContext, offset: number): number => [...text.slice(lineStart(text, offset), offset)].length;
 
-export const indentOf = ({ text }: Page, offset: number): number => indentationAt(text, lineEnd(text, offset)).length;
+export const indentOf = ({ text }: LayoutContext, offset: number): number => indentationAt(text, lineEnd(text, offset)).length;
 
-export const onOneLine = ({ text }: Page, start: number, end: number): boolean => lineEnd(text, start) >= end;
+export const onOneLine = ({ text }: LayoutContext, start: number, end: number): boolean => lineEnd(text, start) >= end;
 
 /** Ignores trailing whitespace, because the range of a block's last clause includes the line break after it. */
-export const isMultiline = (page: Page, range: Range): boolean => sourceOf(page, range).trimEnd().includes('\n');
+export const isMultiline = (page: LayoutContext, range: Range): boolean => sourceOf(page, range).trimEnd().includes('\n');
 
-export const sourceOf = ({ text }: Page, { start, end }: Range): string => text.slice(start, end);
+export const sourceOf = ({ text }: LayoutContext, { start, end }: Range): string => text.slice(start, end);
 
-export const isTouched = ({ touched }: Page, range: Range): boolean => touched.some((each) => overlaps(each, range));
+export const isTouched = ({ touched }: LayoutContext, range: Range): boolean => touched.some((each) => overlaps(each, range));
 
 /** The operator of a `binary_operator` node. */
-export function operatorOf({ text }: Page, { kind, kids: [left, right] }: SyntaxNode): string | undefined {
+export function operatorOf({ text }: LayoutContext, { kind, kids: [left, right] }: SyntaxNode): string | undefined {
   return kind === 'binary_operator' && left && right ? text.slice(left.end, right.start).trim() : undefined;
 }
 
 /** Replaces the whitespace before `offset` with line breaks and an indentation. */
-export function breakAt({ text }: Page, offset: number, column: number, breaks = 1): TextEdit {
+export function breakAt({ text }: LayoutContext, offset: number, column: number, breaks = 1): TextEdit {
   let start = offset;
   while (start > 0 && /\s/.test(text.charAt(start - 1))) start--;
   return { range: { start, end: offset }, newText: lineEnding(text).repeat(breaks) + ' '.repeat(column) };
 }
 
 /** Moves code to a new line at `column`. Its other lines move with it, except those inside a string that is not a heredoc. */
-export function moveToNewLine(page: Page, range: Range, column: number): Step {
+export function moveToNewLine(page: LayoutContext, range: Range, column: number): LayoutStep {
   const { text } = page;
   const by = column - indentOf(page, range.start);
   const edits = [breakAt(page, range.start, column)];
@@ -63,13 +63,13 @@ export function moveToNewLine(page: Page, range: Range, column: number): Step {
   return edits;
 }
 
-function isInsideString(page: Page, offset: number): boolean {
+function isInsideString(page: LayoutContext, offset: number): boolean {
   return nodesAround(page.tree.root, offset).some(
     (node) => /^(?:string|charlist|sigil|quoted_atom)$/.test(node.kind) && !isHeredoc(page, node),
   );
 }
 
-export const isHeredoc = ({ text }: Page, { start }: SyntaxNode): boolean =>
+export const isHeredoc = ({ text }: LayoutContext, { start }: SyntaxNode): boolean =>
   /^(?:~[a-zA-Z]+)?(?:"""|''')/.test(text.slice(start, start + 12));
 
 /** The nodes that begin before `offset` and end after it, outermost first. */

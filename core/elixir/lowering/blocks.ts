@@ -2,13 +2,13 @@
 import type { Range } from '../../text/positions';
 import type { Clause, Expr } from '../ir';
 import type { NodeKind, SyntaxNode } from '../node';
-import { inner, type Scope } from '../scope';
+import { nestedScope, type Scope } from '../scope';
 import { type IrBuilder, type Mutable, rangeOf } from './ir-builder';
 import { keywordName } from './literals';
-import { pattern, splitGuard } from './patterns';
+import { lowerPattern, splitGuard } from './patterns';
 
 /** The syntax nodes of a call, which may turn out to be a special form. */
-export interface WrittenCall {
+export interface CallSyntax {
   readonly node: SyntaxNode;
   readonly range: Range;
   readonly argsNode: SyntaxNode | undefined;
@@ -36,9 +36,9 @@ function isSection(name: string): name is Section {
 }
 
 /** Splits a call into its arguments, its blocks (`do … end` or `do: …`) by keyword, and its other keyword options. */
-export function sections(
+export function splitSections(
   ir: IrBuilder,
-  { argsNode, doNode }: WrittenCall,
+  { argsNode, doNode }: CallSyntax,
 ): { args: readonly SyntaxNode[]; blocks: Sections; options: readonly SyntaxNode[] } {
   const blocks: Mutable<Sections> = { do: undefined, else: undefined, rescue: undefined, catch: undefined, after: undefined };
   const options: SyntaxNode[] = [];
@@ -79,7 +79,7 @@ export function sectionBlock(ir: IrBuilder, nodes: readonly SyntaxNode[], fallba
   const first = nodes[0];
   const last = nodes.at(-1);
   const range = first && last ? { start: first.start, end: last.end } : { start: fallback.end, end: fallback.end };
-  return ir.block(nodes, range, inner(scope));
+  return ir.block(nodes, range, nestedScope(scope));
 }
 
 /** Lowers `->` clauses. With `conditions`, their left sides are expressions rather than patterns, as in `cond`. */
@@ -88,7 +88,7 @@ export function clauses(ir: IrBuilder, nodes: readonly SyntaxNode[], scope: Scop
 }
 
 export function stabClause(ir: IrBuilder, node: SyntaxNode, scope: Scope, conditions = false): Clause {
-  const own = inner(scope);
+  const own = nestedScope(scope);
   const inside = node.kids;
   const bodyNode = inside.find((n) => n.kind === 'body');
   const head = inside.find((n) => n.kind !== 'body');
@@ -99,7 +99,7 @@ export function stabClause(ir: IrBuilder, node: SyntaxNode, scope: Scope, condit
     guardNode = guard;
     patternNodes = left.kind === 'arguments' ? left.kids : [left];
   }
-  const patterns = patternNodes.map((p) => (conditions ? ir.value(p, own) : pattern(ir, p, own)));
+  const patterns = patternNodes.map((p) => (conditions ? ir.value(p, own) : lowerPattern(ir, p, own)));
   const guard = guardNode ? ir.value(guardNode, own) : undefined;
   const body = bodyNode ? ir.block(bodyNode.kids, rangeOf(bodyNode), own) : ir.emptyBlock(node.end);
   return ir.add({ kind: 'clause', patterns, guard, body, range: rangeOf(node), id: ir.exprs.length });

@@ -2,13 +2,13 @@
 import type { Range } from '../../text/positions';
 import type { Clause, Expr } from '../ir';
 import type { SyntaxNode } from '../node';
-import { inner, type Scope } from '../scope';
-import { clauses, notSpecial, type Section, type Sections, sectionBlock, sections, type WrittenCall } from './blocks';
+import { nestedScope, type Scope } from '../scope';
+import { type CallSyntax, clauses, notSpecial, type Section, type Sections, sectionBlock, splitSections } from './blocks';
 import type { IrBuilder } from './ir-builder';
-import { pair } from './literals';
+import { lowerPair } from './literals';
 
-export function caseForm(ir: IrBuilder, call: WrittenCall, scope: Scope) {
-  const { args, blocks } = sections(ir, call);
+export function caseForm(ir: IrBuilder, call: CallSyntax, scope: Scope) {
+  const { args, blocks } = splitSections(ir, call);
   const [first] = args;
   const inside = blocks.do;
   const subject = inside && (call.piped ?? (first && ir.value(first, scope)));
@@ -16,9 +16,9 @@ export function caseForm(ir: IrBuilder, call: WrittenCall, scope: Scope) {
   return ir.add({ kind: 'case', subject, clauses: clauses(ir, inside, scope), range: call.range, id: ir.exprs.length });
 }
 
-export function ifForm(ir: IrBuilder, call: WrittenCall, scope: Scope, unless: boolean) {
+export function ifForm(ir: IrBuilder, call: CallSyntax, scope: Scope, unless: boolean) {
   const { range } = call;
-  const { args, blocks } = sections(ir, call);
+  const { args, blocks } = splitSections(ir, call);
   const [first] = args;
   const inside = blocks.do;
   const condition = inside && (call.piped ?? (first && ir.value(first, scope)));
@@ -30,26 +30,26 @@ export function ifForm(ir: IrBuilder, call: WrittenCall, scope: Scope, unless: b
   return ir.add({ kind: 'if', condition, unless, consequent: onTrue, alternative: onFalse, range, id: ir.exprs.length });
 }
 
-export function withForm(ir: IrBuilder, call: WrittenCall, scope: Scope) {
+export function withForm(ir: IrBuilder, call: CallSyntax, scope: Scope) {
   const { range } = call;
-  const { args, blocks } = sections(ir, call);
+  const { args, blocks } = splitSections(ir, call);
   const inside = blocks.do;
   if (!inside) return notSpecial;
-  const own = inner(scope);
+  const own = nestedScope(scope);
   const steps = ir.values(args, own);
   const body = sectionBlock(ir, inside, range, own);
   const otherwise = blocks.else;
   return ir.add({ kind: 'with', steps, body, otherwise: otherwise ? clauses(ir, otherwise, scope) : [], range, id: ir.exprs.length });
 }
 
-export function forForm(ir: IrBuilder, call: WrittenCall, scope: Scope) {
+export function forForm(ir: IrBuilder, call: CallSyntax, scope: Scope) {
   const { range } = call;
-  const { args, blocks, options } = sections(ir, call);
+  const { args, blocks, options } = splitSections(ir, call);
   const inside = blocks.do;
   if (!inside) return notSpecial;
-  const own = inner(scope);
+  const own = nestedScope(scope);
   const steps = ir.values(args, own);
-  const settings = options.map((o) => pair(ir, o, own));
+  const settings = options.map((o) => lowerPair(ir, o, own));
   const reduces = inside.some((n) => n.kind === 'stab_clause');
   return ir.add({
     kind: 'for',

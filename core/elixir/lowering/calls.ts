@@ -1,16 +1,16 @@
 /** Lowers calls to functions and ordinary macros, including those through `|>` and `apply/3`. */
 
-import { functionsThat, namesOf } from '../../libraries/functions';
+import { bareFunctionNames, functionsWithEffect } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
 import type { Block, Expr } from '../ir';
 import type { SyntaxNode } from '../node';
-import { inner, resolveLocal, type Scope } from '../scope';
+import { nestedScope, resolveLocal, type Scope } from '../scope';
 import { notSpecial, sectionOf } from './blocks';
 import { type IrBuilder, rangeOf } from './ir-builder';
 import { functionName, receiverModule } from './names';
 import { specialForm } from './special-forms';
 
-const schemaMacros = new Set(namesOf(functionsThat('declares rows')));
+const schemaMacros = new Set(bareFunctionNames(functionsWithEffect('declares rows')));
 
 export function lowerCall(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope, piped: Expr | undefined): Expr | undefined {
   const target = node.kids[0];
@@ -57,7 +57,7 @@ export function lowerCall(ir: IrBuilder, node: SyntaxNode, range: Range, scope: 
   return ir.add({ kind: 'apply', fun: ir.value(target, scope), args, range, id: ir.exprs.length });
 }
 
-export function pipe(ir: IrBuilder, left: SyntaxNode, right: SyntaxNode, range: Range, scope: Scope): Expr {
+export function lowerPipe(ir: IrBuilder, left: SyntaxNode, right: SyntaxNode, range: Range, scope: Scope): Expr {
   const first = ir.value(left, scope);
   switch (right.kind) {
     case 'call':
@@ -98,7 +98,7 @@ function doBlocks(ir: IrBuilder, node: SyntaxNode, scope: Scope): Block[] {
       others.push(ir.add({ kind: 'block', body, keyword, range: rangeOf(child), id: ir.exprs.length }));
     } else main.push(child);
   }
-  const inside = inner(scope);
+  const inside = nestedScope(scope);
   const body = ir.statements(main, inside);
   return [ir.add({ kind: 'block', body, keyword: 'do', range: rangeOf(node), id: ir.exprs.length }), ...others];
 }

@@ -6,7 +6,7 @@ import { resolveLocal, type Scope } from '../scope';
 import type { IrBuilder } from './ir-builder';
 import { functionName, receiverModule } from './names';
 
-export function capture(ir: IrBuilder, operand: SyntaxNode, range: Range, scope: Scope): Expr {
+export function lowerCapture(ir: IrBuilder, operand: SyntaxNode, range: Range, scope: Scope): Expr {
   if (operand.kind === 'integer') {
     const index = Number(ir.source(operand));
     ir.placeholders = Math.max(ir.placeholders, index);
@@ -15,7 +15,7 @@ export function capture(ir: IrBuilder, operand: SyntaxNode, range: Range, scope:
   if (operand.kind === 'binary_operator') {
     const [left, right] = operand.kids;
     if (left && right?.kind === 'integer' && ir.operatorBetween(left, right) === '/') {
-      const named = captureOf(ir, left, Number(ir.source(right)), range, scope);
+      const named = lowerNamedCapture(ir, left, Number(ir.source(right)), range, scope);
       if (named) return named;
     }
   }
@@ -31,7 +31,7 @@ export function capture(ir: IrBuilder, operand: SyntaxNode, range: Range, scope:
 }
 
 /** Lowers a capture such as `&Store.get/1`. */
-function captureOf(ir: IrBuilder, target: SyntaxNode, arity: number, range: Range, scope: Scope): Expr | undefined {
+function lowerNamedCapture(ir: IrBuilder, target: SyntaxNode, arity: number, range: Range, scope: Scope): Expr | undefined {
   if (target.kind === 'identifier') {
     const name = ir.source(target);
     return ir.addCapture(range, name, arity, resolveLocal(scope, name, arity));

@@ -4,8 +4,8 @@ import { knownBehaviours } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
 import { isAtom } from '../ir';
 import type { SyntaxNode } from '../node';
-import { addAlias, addImport, type Brought, type Scope } from '../scope';
-import type { IrBuilder, OpenModule } from './ir-builder';
+import { addAlias, addImport, type Scope, type UseExpansion } from '../scope';
+import type { IrBuilder, MutableModule } from './ir-builder';
 import { moduleName } from './names';
 
 export function aliasDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, onlyWithAs = false): undefined {
@@ -59,18 +59,18 @@ export function useDirective(ir: IrBuilder, argsNode: SyntaxNode, range: Range, 
     if (behaviour === module || (usedAs && isAtom(lowered, usedAs))) ir.module.behaviours.push(behaviour);
   }
   if (module.endsWith('.Schema')) ir.module.schema = true;
-  if (ir.expanded >= mostExpanded) return undefined;
+  if (ir.expanded >= maxExpandedUses) return undefined;
   const brought = ir.expanding.broughtBy?.(module, lowered?.kind === 'atom' ? lowered.value : undefined);
   if (!brought) return undefined;
   ir.expanded++;
-  bring(brought, ir.module, scope);
+  applyUseExpansion(brought, ir.module, scope);
   return undefined;
 }
 
 /** Limits the `use` directives expanded per file, since each may reread the file that defines its macro. */
-const mostExpanded = 20;
+const maxExpandedUses = 20;
 
-function bring({ aliases, imports, behaviours, functions }: Brought, into: OpenModule, scope: Scope): void {
+function applyUseExpansion({ aliases, imports, behaviours, functions }: UseExpansion, into: MutableModule, scope: Scope): void {
   scope.aliases = new Map([...scope.aliases, ...aliases]);
   into.imports.push(...imports);
   into.behaviours.push(...behaviours.filter((behaviour) => !into.behaviours.includes(behaviour)));

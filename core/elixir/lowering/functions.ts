@@ -5,13 +5,13 @@ import type { FunctionClause, FunctionDef } from '../facts';
 import type { Expr } from '../ir';
 import type { SyntaxNode } from '../node';
 import { functionScope, type Scope } from '../scope';
-import { type Sections, sectionBlock, sections, type WrittenCall } from './blocks';
+import { type CallSyntax, type Sections, sectionBlock, splitSections } from './blocks';
 import { tryForm } from './branches';
 import { type IrBuilder, rangeOf } from './ir-builder';
 import { receiverModule } from './names';
-import { pattern, splitGuard } from './patterns';
+import { lowerPattern, splitGuard } from './patterns';
 
-export const definitions: ReadonlySet<string> = new Set([
+export const definitionKeywords: ReadonlySet<string> = new Set([
   'def',
   'defp',
   'defmacro',
@@ -63,7 +63,7 @@ function defaultOf(ir: IrBuilder, node: SyntaxNode): [SyntaxNode, SyntaxNode] | 
   return left && right && ir.operatorBetween(left, right) === '\\\\' ? [left, right] : undefined;
 }
 
-export function definition(ir: IrBuilder, keyword: string, call: WrittenCall, argsNode: SyntaxNode, scope: Scope): undefined {
+export function lowerDefinition(ir: IrBuilder, keyword: string, call: CallSyntax, argsNode: SyntaxNode, scope: Scope): undefined {
   const { module, functions } = ir;
   const head = headOf(ir, argsNode);
   if (!head || !module) return undefined;
@@ -74,16 +74,16 @@ export function definition(ir: IrBuilder, keyword: string, call: WrittenCall, ar
   const defaults = new Map<number, Expr>();
   for (const [index, param] of head.params.entries()) {
     const split = defaultOf(ir, param);
-    patterns.push(pattern(ir, split ? split[0] : param, own));
+    patterns.push(lowerPattern(ir, split ? split[0] : param, own));
     if (split) defaults.set(index, ir.value(split[1], scope));
   }
   const guard = head.guard ? ir.value(head.guard, own) : undefined;
-  const { blocks } = sections(ir, call);
+  const { blocks } = splitSections(ir, call);
   const { range } = call;
   const main = blocks.do;
   const body =
     kind === 'defdelegate'
-      ? delegated(ir, argsNode, head, range, own)
+      ? lowerDelegate(ir, argsNode, head, range, own)
       : !main
         ? ir.emptyBlock(range.end)
         : hasOtherSections(blocks)
@@ -118,7 +118,7 @@ function definitionKind(keyword: string): FunctionDef['kind'] {
 }
 
 /** `defdelegate f(x), to: M, as: :g` is the call `M.g(x)`. */
-function delegated(ir: IrBuilder, argsNode: SyntaxNode, head: Head, range: Range, scope: Scope): Expr {
+function lowerDelegate(ir: IrBuilder, argsNode: SyntaxNode, head: Head, range: Range, scope: Scope): Expr {
   const options = argsNode.kids.find((n) => n.kind === 'keywords');
   const option = (name: string): Expr | undefined => {
     const entry = options ? options.kids.find((p) => ir.source(p).startsWith(`${name}:`)) : undefined;

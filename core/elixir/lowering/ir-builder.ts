@@ -4,23 +4,23 @@ import type { Range } from '../../text/positions';
 import type { FunctionClause, FunctionDef, ModuleDef } from '../facts';
 import { type Call, type Capture, depthLimit, type Expr } from '../ir';
 import type { NodeKind, SyntaxNode } from '../node';
-import type { Expanding, Scope } from '../scope';
+import type { MacroContext, Scope } from '../scope';
 
 /** Elixir's limit for atoms. Longer names are truncated, because the rules' regular expressions assume short input. */
-const longestName = 255;
-const names: ReadonlySet<NodeKind> = new Set(['identifier', 'alias', 'atom', 'keyword']);
-const hash = 35;
+const maxNameLength = 255;
+const nameNodeKinds: ReadonlySet<NodeKind> = new Set(['identifier', 'alias', 'atom', 'keyword']);
+const hashCharCode = 35;
 
 export type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-export type OpenFunction = Mutable<Omit<FunctionDef, 'clauses'>> & { readonly clauses: FunctionClause[] };
+export type MutableFunction = Mutable<Omit<FunctionDef, 'clauses'>> & { readonly clauses: FunctionClause[] };
 
 /** A module whose statements are being lowered. */
-export interface OpenModule extends Mutable<Omit<ModuleDef, 'uses' | 'behaviours' | 'attributes' | 'functions' | 'imports' | 'body'>> {
+export interface MutableModule extends Mutable<Omit<ModuleDef, 'uses' | 'behaviours' | 'attributes' | 'functions' | 'imports' | 'body'>> {
   readonly uses: ModuleDef['uses'][number][];
   readonly behaviours: string[];
   readonly attributes: Map<string, Expr[]>;
-  readonly functions: OpenFunction[];
+  readonly functions: MutableFunction[];
   readonly imports: ModuleDef['imports'][number][];
   readonly body: Expr[];
 }
@@ -37,8 +37,8 @@ export class IrBuilder {
   readonly owners = new Map<number, FunctionClause>();
   readonly modules: ModuleDef[] = [];
   /** The innermost module around what is being lowered, and its functions by name and arity. */
-  module: OpenModule | undefined;
-  functions = new Map<string, OpenFunction>();
+  module: MutableModule | undefined;
+  functions = new Map<string, MutableFunction>();
   /** Highest placeholder (`&2`) seen in the capture that is being lowered. */
   placeholders = 0;
   /** The number of `use` directives expanded so far. */
@@ -47,10 +47,10 @@ export class IrBuilder {
   tooDeepAt: number | undefined;
   private depth = 0;
   readonly text: string;
-  readonly expanding: Expanding;
+  readonly expanding: MacroContext;
   private readonly lower: Lower;
 
-  constructor(text: string, lower: Lower, expanding: Expanding) {
+  constructor(text: string, lower: Lower, expanding: MacroContext) {
     this.expanding = expanding;
     this.text = text;
     this.lower = lower;
@@ -59,8 +59,8 @@ export class IrBuilder {
   // --- source text
 
   source(node: SyntaxNode): string {
-    const isTooLong = node.end - node.start > longestName && names.has(node.kind);
-    return this.text.slice(node.start, isTooLong ? node.start + longestName : node.end);
+    const isTooLong = node.end - node.start > maxNameLength && nameNodeKinds.has(node.kind);
+    return this.text.slice(node.start, isTooLong ? node.start + maxNameLength : node.end);
   }
 
   /** Returns the range of the operator between two operands, skipping whitespace and comments. */
@@ -69,13 +69,13 @@ export class IrBuilder {
     const limit = right.start;
     let start = left.end;
     while (start < limit && isBlank(text.charCodeAt(start))) start++;
-    while (start < limit && text.charCodeAt(start) === hash) {
+    while (start < limit && text.charCodeAt(start) === hashCharCode) {
       const lineEnd = text.indexOf('\n', start);
       start = lineEnd < 0 || lineEnd > limit ? limit : lineEnd;
       while (start < limit && isBlank(text.charCodeAt(start))) start++;
     }
     let end = start;
-    while (end < limit && !isBlank(text.charCodeAt(end)) && text.charCodeAt(end) !== hash) end++;
+    while (end < limit && !isBlank(text.charCodeAt(end)) && text.charCodeAt(end) !== hashCharCode) end++;
     if (end - start === 3 && text.startsWith('not', start)) {
       const both = /^not[ \t]+in\b/.exec(text.slice(start, limit));
       if (both) end = start + both[0].length;
@@ -117,14 +117,14 @@ export class IrBuilder {
       range,
       id: this.exprs.length,
     };
-    index(this.calls, call);
+    addToIndex(this.calls, call);
     return this.add(call);
   }
 
   addCapture(range: Range, name: string, arity: number, module: string | undefined, receiver?: Expr): Capture {
     const dynamic = module === undefined ? receiver : undefined;
     const capture: Capture = { kind: 'capture', module, receiver: dynamic, name, arity, range, id: this.exprs.length };
-    index(this.captures, capture);
+    addToIndex(this.captures, capture);
     return this.add(capture);
   }
 
@@ -175,7 +175,7 @@ export class IrBuilder {
 }
 
 /** Adds a call or capture under the key `Module.function`, with `?` for an unknown module. */
-function index<E extends Call | Capture>(known: Map<string, E[]>, expr: E): void {
+function addToIndex<E extends Call | Capture>(known: Map<string, E[]>, expr: E): void {
   const key = `${expr.module ?? '?'}.${expr.name}`;
   const same = known.get(key);
   if (same) same.push(expr);

@@ -17,7 +17,7 @@ export function keywordName(ir: IrBuilder, node: SyntaxNode): string {
   return raw.startsWith('"') ? raw.slice(1, raw.lastIndexOf('"')) : raw.slice(0, -1);
 }
 
-export function pair(ir: IrBuilder, node: SyntaxNode, scope: Scope): Pair {
+export function lowerPair(ir: IrBuilder, node: SyntaxNode, scope: Scope): Pair {
   const range = rangeOf(node);
   const [key, val] = node.kids;
   if (node.kind === 'pair' && key && val) {
@@ -33,11 +33,11 @@ export function pair(ir: IrBuilder, node: SyntaxNode, scope: Scope): Pair {
   return ir.add({ kind: 'pair', key: broken, value: ir.unknown(node), range, id: ir.exprs.length });
 }
 
-export function list(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+export function lowerList(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   const inside: Expr[] = [];
   let tail: Expr | undefined;
   for (const child of node.kids) {
-    if (child.kind === 'keywords') inside.push(...child.kids.map((p) => pair(ir, p, scope)));
+    if (child.kind === 'keywords') inside.push(...child.kids.map((p) => lowerPair(ir, p, scope)));
     else if (child.kind === 'binary_operator') {
       const [left, right] = child.kids;
       if (left && right && ir.operatorBetween(left, right) === '|') {
@@ -49,13 +49,13 @@ export function list(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope
   return ir.add({ kind: 'list', items: inside, tail, bare: undefined, range, id: ir.exprs.length });
 }
 
-export function map(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+export function lowerMap(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   let struct: Expr | undefined;
   let base: Expr | undefined;
   const pairs: Pair[] = [];
   const addPair = (n: SyntaxNode): void => {
-    if (n.kind === 'keywords') pairs.push(...n.kids.map((p) => pair(ir, p, scope)));
-    else pairs.push(pair(ir, n, scope));
+    if (n.kind === 'keywords') pairs.push(...n.kids.map((p) => lowerPair(ir, p, scope)));
+    else pairs.push(lowerPair(ir, n, scope));
   };
   for (const child of node.kids) {
     if (child.kind === 'struct') {
@@ -119,7 +119,7 @@ function wordList(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): 
   return ir.add({ kind: 'list', items, range, id: ir.exprs.length });
 }
 
-export function sigil(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+export function lowerSigil(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   // Skip a `~w` that starts with an interpolation: `~w(#{hosts})` splits the value into an unknown number of words.
   if (/^~w[^\w#]+\w/.test(ir.source(node)) && node.kids.at(-1)?.kind !== 'sigil_modifiers') return wordList(ir, node, range, scope);
   let name = '';

@@ -5,15 +5,15 @@ import type { Range } from '../../text/positions';
 import type { Expr } from '../ir';
 import type { SyntaxNode } from '../node';
 import { addAlias, expandAlias, rootScope, type Scope } from '../scope';
-import type { WrittenCall } from './blocks';
-import { definitions, headOf } from './functions';
-import { type IrBuilder, type OpenModule, rangeOf } from './ir-builder';
+import type { CallSyntax } from './blocks';
+import { definitionKeywords, headOf } from './functions';
+import { type IrBuilder, type MutableModule, rangeOf } from './ir-builder';
 import { moduleName } from './names';
 
 /** A `def` inside one of these blocks does not belong to the enclosing module. */
 const opaqueBlocks: ReadonlySet<string> = new Set(['defmodule', 'defprotocol', 'defimpl', 'quote']);
 
-export function defmodule(ir: IrBuilder, kind: string, call: WrittenCall, argsNode: SyntaxNode, scope: Scope): undefined {
+export function defmodule(ir: IrBuilder, kind: string, call: CallSyntax, argsNode: SyntaxNode, scope: Scope): undefined {
   const { node, doNode } = call;
   const nameNode = argsNode.kids[0];
   if (!nameNode) return undefined;
@@ -26,7 +26,12 @@ export function defmodule(ir: IrBuilder, kind: string, call: WrittenCall, argsNo
   }
   const body = doNode ? doNode.kids : [];
   for (const name of names) {
-    inModule(ir, name, node, rangeOf(nameNode), body, { ...rootScope(), module: name, aliases: scope.aliases, imports: scope.imports });
+    lowerModuleBody(ir, name, node, rangeOf(nameNode), body, {
+      ...rootScope(),
+      module: name,
+      aliases: scope.aliases,
+      imports: scope.imports,
+    });
   }
   return undefined;
 }
@@ -38,19 +43,19 @@ export function lowerScript(ir: IrBuilder, root: SyntaxNode): Expr {
   collectLocals(ir, root.kids, fragment);
   if (fragment.size === 0) return ir.block(root.kids, rangeOf(root), scope);
   const range = rangeOf(root);
-  const body = inModule(ir, '', root, { start: range.start, end: range.start }, root.kids, { ...scope, module: '' });
+  const body = lowerModuleBody(ir, '', root, { start: range.start, end: range.start }, root.kids, { ...scope, module: '' });
   return ir.add({ kind: 'block', body, range, id: ir.exprs.length });
 }
 
 /** Lowers `quote` to an opaque node. Its contents are lowered only when a `use` is being expanded. */
-export function quote(ir: IrBuilder, { node, range, doNode }: WrittenCall, scope: Scope): Expr {
+export function lowerQuote(ir: IrBuilder, { node, range, doNode }: CallSyntax, scope: Scope): Expr {
   const { quotes, user } = ir.expanding;
   if (doNode && user !== undefined && quotes?.has(range.start))
-    inModule(ir, user, node, range, doNode.kids, { ...rootScope(), module: user, quotedIn: scope.module, aliases: scope.aliases });
+    lowerModuleBody(ir, user, node, range, doNode.kids, { ...rootScope(), module: user, quotedIn: scope.module, aliases: scope.aliases });
   return ir.add({ kind: 'quote', range, id: ir.exprs.length });
 }
 
-function inModule(
+function lowerModuleBody(
   ir: IrBuilder,
   name: string,
   node: SyntaxNode,
@@ -61,7 +66,7 @@ function inModule(
   const locals = new Map<string, Set<number>>();
   collectLocals(ir, statements, locals);
   const start = ir.exprs.length;
-  const own: OpenModule = {
+  const own: MutableModule = {
     ids: { start, end: start },
     name,
     range: rangeOf(node),
@@ -87,7 +92,7 @@ function inModule(
   }
   own.ids = { start, end: ir.exprs.length };
   own.aliases = [...inside.aliases].filter(([short, full]) => scope.aliases.get(short) !== full);
-  nameCallbacks(own);
+  markCallbacks(own);
   ir.module = module;
   ir.functions = functions;
   return own.body;
@@ -122,7 +127,7 @@ function collectLocals(ir: IrBuilder, nodes: readonly SyntaxNode[], locals: Map<
     if (target?.kind !== 'identifier') continue;
     const keyword = ir.source(target);
     const args = node.kids.find((n) => n.kind === 'arguments');
-    if (definitions.has(keyword) && args) {
+    if (definitionKeywords.has(keyword) && args) {
       const head = headOf(ir, args);
       if (!head) continue;
       const arities = locals.get(head.name) ?? new Set<number>();
@@ -134,7 +139,7 @@ function collectLocals(ir: IrBuilder, nodes: readonly SyntaxNode[], locals: Map<
   }
 }
 
-function nameCallbacks(own: OpenModule): void {
+function markCallbacks(own: MutableModule): void {
   for (const behaviour of own.behaviours) {
     const callbacks = knownBehaviours.get(behaviour)?.callbacks.split(' ');
     for (const def of own.functions.filter(({ kind }) => kind === 'def')) {
@@ -145,7 +150,7 @@ function nameCallbacks(own: OpenModule): void {
   }
 }
 
-export function defstruct(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, into: OpenModule): undefined {
+export function defstruct(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, into: MutableModule): undefined {
   const fields = new Map<string, Expr | undefined>();
   const argument = argsNode.kids[0];
   const lowered = argument ? ir.value(argument, scope) : undefined;

@@ -25,7 +25,7 @@ export function functionName(ir: IrBuilder, node: SyntaxNode): string {
 }
 
 /** Lowers a bare identifier to a variable, or to a call without parentheses. */
-export function identifier(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+export function lowerIdentifier(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   const name = ir.source(node);
   if (name === '__MODULE__' && scope.module) return ir.add({ kind: 'alias', name: scope.module, range, id: ir.exprs.length });
   if (range.start === range.end) return ir.unknown(node);
@@ -39,7 +39,7 @@ export function identifier(ir: IrBuilder, node: SyntaxNode, range: Range, scope:
 }
 
 /** Lowers a dotted module name such as `__MODULE__.Store`. Calls such as `Store.get` are handled in `calls.ts`. */
-export function dot(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+export function lowerDottedAlias(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   const [left, right] = node.kids;
   if (left && right?.kind === 'alias') {
     const lowered = ir.value(left, scope);

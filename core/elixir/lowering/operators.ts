@@ -3,14 +3,14 @@ import type { Range } from '../../text/positions';
 import type { Expr } from '../ir';
 import type { SyntaxNode } from '../node';
 import type { Scope } from '../scope';
-import { pipe } from './calls';
-import { capture } from './captures';
+import { lowerPipe } from './calls';
+import { lowerCapture } from './captures';
 import type { IrBuilder } from './ir-builder';
 import { moduleName } from './names';
-import { pattern, splitGuard } from './patterns';
+import { lowerPattern, splitGuard } from './patterns';
 
 /** Docs, types and annotations, which are left out of the IR. */
-const silentAttributes: ReadonlySet<string> = new Set([
+const ignoredAttributes: ReadonlySet<string> = new Set([
   'spec',
   'type',
   'typep',
@@ -37,16 +37,16 @@ export function binaryOperator(ir: IrBuilder, node: SyntaxNode, range: Range, sc
   switch (operator) {
     case '=': {
       const val = ir.value(right, scope);
-      return ir.add({ kind: 'match', pattern: pattern(ir, left, scope), value: val, range, id: ir.exprs.length });
+      return ir.add({ kind: 'match', pattern: lowerPattern(ir, left, scope), value: val, range, id: ir.exprs.length });
     }
     case '<-': {
       const val = ir.value(right, scope);
       const [bare, guard] = left.kind === 'binary_operator' ? splitGuard(ir, left) : [left, undefined];
-      const pat = pattern(ir, bare, scope);
+      const pat = lowerPattern(ir, bare, scope);
       return ir.add({ kind: 'arrow', pattern: pat, value: val, guard: guard && ir.value(guard, scope), range, id: ir.exprs.length });
     }
     case '|>':
-      return pipe(ir, left, right, range, scope);
+      return lowerPipe(ir, left, right, range, scope);
     case '::':
       return ir.value(left, scope);
     default:
@@ -66,9 +66,9 @@ export function unaryOperator(ir: IrBuilder, node: SyntaxNode, range: Range, sco
   const operand = node.kids[0];
   if (!operand) return ir.unknown(node);
   const operator = ir.text.slice(node.start, operand.start).trim();
-  if (operator === '@') return attribute(ir, operand, range, scope);
+  if (operator === '@') return lowerAttribute(ir, operand, range, scope);
   // The parentheses of `&(&1 + 1)` belong to the operator's node.
-  if (operator.startsWith('&')) return capture(ir, operand, range, scope);
+  if (operator.startsWith('&')) return lowerCapture(ir, operand, range, scope);
   const inside = ir.value(operand, scope);
   if (operator === '-' && (inside.kind === 'integer' || inside.kind === 'float')) {
     return ir.add({ kind: inside.kind, value: -inside.value, range, id: ir.exprs.length });
@@ -76,13 +76,13 @@ export function unaryOperator(ir: IrBuilder, node: SyntaxNode, range: Range, sco
   return ir.add({ kind: 'unary', operator, operand: inside, range, id: ir.exprs.length });
 }
 
-function attribute(ir: IrBuilder, operand: SyntaxNode, range: Range, scope: Scope): Expr | undefined {
+function lowerAttribute(ir: IrBuilder, operand: SyntaxNode, range: Range, scope: Scope): Expr | undefined {
   if (operand.kind === 'identifier') return ir.add({ kind: 'attribute', name: ir.source(operand), range, id: ir.exprs.length });
   if (operand.kind !== 'call') return ir.unknown(operand);
   const [target, args] = operand.kids;
   if (target?.kind !== 'identifier' || args?.kind !== 'arguments') return ir.unknown(operand);
   const name = ir.source(target);
-  if (silentAttributes.has(name)) return undefined;
+  if (ignoredAttributes.has(name)) return undefined;
   const argument = args.kids[0];
   if (!argument) return undefined;
   const val = ir.value(argument, scope);

@@ -4,15 +4,15 @@ import type { NodeKind, SyntaxNode } from '../node';
 import type { Scope } from '../scope';
 import type { IrBuilder } from './ir-builder';
 
-const leaves: ReadonlySet<NodeKind> = new Set(['atom', 'alias', 'integer', 'float', 'boolean', 'nil', 'keyword', 'char']);
+const literalNodeKinds: ReadonlySet<NodeKind> = new Set(['atom', 'alias', 'integer', 'float', 'boolean', 'nil', 'keyword', 'char']);
 
 /** Adds the pattern's identifiers to the scope as variables, then lowers it. */
-export function pattern(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr {
-  bind(ir, node, scope);
+export function lowerPattern(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr {
+  bindVariables(ir, node, scope);
   return ir.value(node, scope);
 }
 
-function bind(ir: IrBuilder, node: SyntaxNode, scope: Scope): void {
+function bindVariables(ir: IrBuilder, node: SyntaxNode, scope: Scope): void {
   if (node.kind === 'identifier') {
     scope.variables.add(ir.source(node));
     return;
@@ -20,7 +20,7 @@ function bind(ir: IrBuilder, node: SyntaxNode, scope: Scope): void {
   const stack: SyntaxNode[] = [node];
   for (let next = stack.pop(); next; next = stack.pop()) {
     if (next.kind === 'identifier') scope.variables.add(ir.source(next));
-    else if (leaves.has(next.kind)) continue;
+    else if (literalNodeKinds.has(next.kind)) continue;
     else if (next.kind !== 'call' && next.kind !== 'string' && next.kind !== 'dot') for (const kid of next.kids) stack.push(kid);
     else if (next.kind === 'call') for (const child of next.kids) if (child.kind === 'arguments') stack.push(child);
   }

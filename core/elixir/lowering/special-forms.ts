@@ -1,14 +1,14 @@
 /** Dispatches the forms that parse as calls but need their own lowering: definitions, directives and control flow. */
 import type { Expr } from '../ir';
 import type { Scope } from '../scope';
-import { clauses, notSpecial, sections, type WrittenCall } from './blocks';
+import { type CallSyntax, clauses, notSpecial, splitSections } from './blocks';
 import { caseForm, forForm, ifForm, receiveForm, tryForm, withForm } from './branches';
 import { aliasDirective, importDirective, useDirective } from './directives';
-import { definition, definitions } from './functions';
+import { definitionKeywords, lowerDefinition } from './functions';
 import type { IrBuilder } from './ir-builder';
-import { defmodule, defstruct, quote } from './modules';
+import { defmodule, defstruct, lowerQuote } from './modules';
 
-export function specialForm(ir: IrBuilder, name: string, call: WrittenCall, scope: Scope): Expr | undefined | typeof notSpecial {
+export function specialForm(ir: IrBuilder, name: string, call: CallSyntax, scope: Scope): Expr | undefined | typeof notSpecial {
   const { range, argsNode, doNode, piped } = call;
   switch (name) {
     case 'defmodule':
@@ -26,7 +26,7 @@ export function specialForm(ir: IrBuilder, name: string, call: WrittenCall, scop
     case 'defstruct':
       return argsNode && ir.module && !piped ? defstruct(ir, argsNode, scope, ir.module) : notSpecial;
     case 'quote':
-      return argsNode || doNode ? quote(ir, call, scope) : notSpecial;
+      return argsNode || doNode ? lowerQuote(ir, call, scope) : notSpecial;
     case 'unquote':
       return scope.quotedIn !== undefined && ir.source(call.node) === 'unquote(__MODULE__)'
         ? ir.add({ kind: 'alias', name: scope.quotedIn, range, id: ir.exprs.length })
@@ -45,10 +45,12 @@ export function specialForm(ir: IrBuilder, name: string, call: WrittenCall, scop
     case 'receive':
       return doNode ? receiveForm(ir, range, doNode, scope) : notSpecial;
     case 'try': {
-      const { blocks } = sections(ir, call);
+      const { blocks } = splitSections(ir, call);
       return blocks.do && !piped ? tryForm(ir, range, blocks, scope) : notSpecial;
     }
     default:
-      return definitions.has(name) && argsNode && ir.module && !piped ? definition(ir, name, call, argsNode, scope) : notSpecial;
+      return definitionKeywords.has(name) && argsNode && ir.module && !piped
+        ? lowerDefinition(ir, name, call, argsNode, scope)
+        : notSpecial;
   }
 }

@@ -126,11 +126,11 @@ export const suggestToLab = suggestAs('lab');
 export const doBlock = (head: string, body: string): string => `${head} do\n  ${indented(body, '  ')}\nend`;
 
 /** Builds a `head -> body` clause. A multi-line body starts on the next line. */
-export const clauseOf = (head: string, body: string): string =>
+export const clauseCode = (head: string, body: string): string =>
   body.includes('\n') ? `${head} ->\n  ${indented(body, '  ')}` : `${head} -> ${body}`;
 
 /** Builds `pattern = code`. Multi-line code starts on the next line. */
-export const assigned = (pattern: string, code: string): string =>
+export const assignmentCode = (pattern: string, code: string): string =>
   code.includes('\n') ? `${pattern} =\n  ${indented(code, '  ')}` : `${pattern} = ${code}`;
 
 /** Returns the call's module as written, with the dot: `Repo.` for `Repo.get(…)`. */
@@ -147,7 +147,7 @@ export const removeWithSpaceAfter = ({ text }: FileFacts, { start, end }: Range)
   replace({ start, end: end + text.slice(end).search(/[^\s;]|$/) }, '');
 
 /** Sets the edit's `path`, unless that is the path of `file`, the file of the finding. */
-export const placedIn = (file: FileFacts, path: string, edit: SuggestedEdit): SuggestedEdit =>
+export const withEditPath = (file: FileFacts, path: string, edit: SuggestedEdit): SuggestedEdit =>
   path === file.path ? edit : { ...edit, path };
 
 /** Returns the range from the start of the first expression to the end of the last. */
@@ -160,4 +160,5 @@ export const commentLinesIn = (file: FileFacts, range: Range): string =>
 /** Builds `{a, b}` from several items. A single item is returned as is. */
 export const tupleCode = (items: readonly string[]): string => (items.length === 1 ? items.join() : `{${items.join(', ')}}`);
 
-export const fnOf = (parameter: string, body: string): string => `fn ${clauseOf(parameter, body)}${body.includes('\n') ? '\n' : ' '}end`;
+export const fnCode = (parameter: string, body: string): string =>
+  `fn ${clauseCode(parameter, body)}${body.includes('\n') ? '\n' : ' '}end`;

@@ -8,17 +8,17 @@ import { branchesOf, precedes, resultsOf } from '../../analysis/values/data-flow
 import type { FileFacts } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';
-import { assigned, clauseOf, codeOf, doBlock, spanOf } from './code';
+import { assignmentCode, clauseCode, codeOf, doBlock, spanOf } from './code';
 
 /** The deferred statements at the end of a branch, and the Elixir term that is returned in their place, such as `{:ok, user}`. */
-export interface Tail {
+export interface DeferredTail {
   readonly statements: readonly Expr[];
   readonly range: Range;
   readonly marker: string;
 }
 
 export interface Deferral {
-  readonly tails: readonly Tail[];
+  readonly tails: readonly DeferredTail[];
   /** Edits that replace each tail with its marker. */
   readonly edits: readonly TextEdit[];
   /** Returns code that matches `result` against the markers and runs the matching tail. `name` is an unused variable name. */
@@ -26,7 +26,7 @@ export interface Deferral {
 }
 
 /** Whether `e` is a call that neither contains nor is inside any of the operations. */
-export const isCallBeside = (e: Expr, operations: readonly Expr[]): e is Call =>
+export const isCallOutside = (e: Expr, operations: readonly Expr[]): e is Call =>
   e.kind === 'call' && !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range));
 
 /**
@@ -55,7 +55,7 @@ export function deferEffects(
   const fallsThrough = [...descendants(last)].some((e) => (e.kind === 'with' && !e.otherwise[0]) || (e.kind === 'if' && !branchesOf(e)[1]));
   const isOkFree = isOkKnownFree || (!fallsThrough && passed.every((e) => !/^(?:ok)?$/.test(atomOrTagOf(e) ?? '')));
   let refusals = 0;
-  const tails = found.map((each): Tail => {
+  const tails = found.map((each): DeferredTail => {
     const range = spanOf(each);
     const bound = each
       .flatMap((e) => bindingsUsedIn(file, e))
@@ -68,10 +68,10 @@ export function deferEffects(
   const after = (result: string, name: string): string => {
     const [only, other] = tails;
     if (!only) return result;
-    if (result.includes('\n')) return `${assigned(name, result)}\n\n${after(name, name)}`;
+    if (result.includes('\n')) return `${assignmentCode(name, result)}\n\n${after(name, name)}`;
     if (!other && !only.marker.includes(':unchanged')) return doBlock(`with ${only.marker} <- ${result}`, codeOf(file, only.range));
     const clauses = [
-      ...tails.map(({ marker, range }) => clauseOf(marker, codeOf(file, range))),
+      ...tails.map(({ marker, range }) => clauseCode(marker, codeOf(file, range))),
       ...(passed[0] || fallsThrough ? [`${name} -> ${name}`] : []),
     ];
     return doBlock(`case ${result}`, clauses.join('\n'));

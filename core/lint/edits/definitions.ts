@@ -39,7 +39,7 @@ export function addFunctionClause(file: FileFacts, def: FunctionDef, code: strin
  * Whether a parameter can be appended by editing only this head. The function must not be a callback, or have other clauses, defaults,
  * callers in the file or a `@spec`.
  */
-export function canGetParameter(file: FileFacts, { def, defaults }: FunctionClause): boolean {
+export function canAppendParameter(file: FileFacts, { def, defaults }: FunctionClause): boolean {
   const isPlain = !def.callback && def.clauses.length === 1 && defaults.size === 0;
   return isPlain && localCallsOf(file, def).length === 0 && !file.text.includes(`@spec ${def.name}(`);
 }

@@ -1,7 +1,7 @@
 /** Cleans up after a suggestion that replaces code, so that the compiler has no unused variable or function to warn of. */
 
 import { bindingOf, bindingsUsedIn, usesOf } from '../../analysis/values/bindings';
-import { calledFunction, everyCallSeen, localCallsOf } from '../../analysis/values/data-flow';
+import { areAllCallsKnown, calledFunction, localCallsOf } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionDef, parentOf } from '../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';
@@ -12,7 +12,7 @@ import { removeWithSpaceAfter } from './code';
  * Returns edits that remove the assignments and private functions used only by `replaced`, and prefix newly unused pattern variables with
  * `_`. `kept` is code that the replacement still contains. Use this only if the removed code has no side effects that matter.
  */
-export function withoutLeftovers(file: FileFacts, replaced: readonly Expr[], kept: readonly Expr[] = []): readonly TextEdit[] {
+export function removeUnusedCode(file: FileFacts, replaced: readonly Expr[], kept: readonly Expr[] = []): readonly TextEdit[] {
   const gone = new Set(replaced);
   const isIn = (all: Iterable<Expr>, { range }: Expr): boolean => [...all].some((e) => contains(e.range, range));
   const isGone = (e: Expr): boolean => isIn(gone, e) && !isIn(kept, e);
@@ -27,7 +27,7 @@ export function withoutLeftovers(file: FileFacts, replaced: readonly Expr[], kep
         edits.set(binding.at, isStatement ? removeWithSpaceAfter(file, match.range) : insertAt(binding.at.range.start, '_'));
       }
       const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
-      if (!def || !everyCallSeen(file, def) || !localCallsOf(file, def).every(isGone)) continue;
+      if (!def || !areAllCallsKnown(file, def) || !localCallsOf(file, def).every(isGone)) continue;
       for (const { clause } of def.clauses) {
         gone.add(clause);
         edits.set(clause, replace(withPreamble(file, clause.range), ''));
@@ -58,16 +58,16 @@ export function leavesUnusedVariable(file: FileFacts, e: Expr): boolean {
 }
 
 /** Returns edits that remove the private functions which only `calls` use, unless the new code in `edits` calls them. */
-export function withoutHelpers(file: FileFacts, calls: readonly Call[], edits: readonly TextEdit[]): readonly TextEdit[] {
+export function removeUnusedHelpers(file: FileFacts, calls: readonly Call[], edits: readonly TextEdit[]): readonly TextEdit[] {
   const [gone, unused] = [new Set(calls), new Set<FunctionDef>()];
   for (const call of gone) {
     const def = calledFunction(file, call);
-    if (!def || !everyCallSeen(file, def) || !localCallsOf(file, def).every((site) => gone.has(site))) continue;
+    if (!def || !areAllCallsKnown(file, def) || !localCallsOf(file, def).every((site) => gone.has(site))) continue;
     if (edits.some(({ newText }) => new RegExp(String.raw`(?<![\w.])${def.name.replace('?', '\\?')}\(`).test(newText))) continue;
     unused.add(def);
     for (const inner of def.clauses.flatMap(({ clause }) => callsBelow(clause))) gone.add(inner);
   }
   const isOfOne = ({ range }: TextEdit): boolean =>
     [...unused].some(({ clauses }) => clauses.some(({ nameRange }) => contains(range, nameRange)));
-  return unused.size > 0 ? withoutLeftovers(file, calls).filter(isOfOne) : [];
+  return unused.size > 0 ? removeUnusedCode(file, calls).filter(isOfOne) : [];
 }

@@ -80,7 +80,7 @@ export function editIn(project: ProjectFacts, path: string, build: (text: string
 }
 
 /** Drops the path from the edits of the finding's own file. */
-export const relativeTo = (ownPath: string, edits: readonly (SuggestedEdit | undefined)[]): readonly (SuggestedEdit | undefined)[] =>
+export const withoutOwnPath = (ownPath: string, edits: readonly (SuggestedEdit | undefined)[]): readonly (SuggestedEdit | undefined)[] =>
   edits.map((edit) => (edit?.path === ownPath ? replace(edit.range, edit.newText) : edit));
 
 /** Adds `key: value` after an existing setting, if that is also written as a keyword pair. */

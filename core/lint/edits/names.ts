@@ -1,5 +1,5 @@
-import { nameInPattern, variablesNaming } from '../../analysis/values/pattern-matching';
-import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, type Part } from '../../elixir/facts';
+import { nameInPattern, wholeValueVariables } from '../../analysis/values/pattern-matching';
+import { type CodeUnit, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { TextEdit } from '../../text/positions';
 import { insertAt, replace } from './basic';
@@ -10,7 +10,7 @@ const functionNamesIn = onceFor((scope: ModuleDef | FileFacts, file: FileFacts) 
 });
 
 const variableNamesIn = onceFor(
-  (scope: Part | FileFacts, file: FileFacts) => new Set(exprsIn(file, scope).flatMap((e) => (e.kind === 'variable' ? [e.name] : []))),
+  (scope: CodeUnit | FileFacts, file: FileFacts) => new Set(exprsIn(file, scope).flatMap((e) => (e.kind === 'variable' ? [e.name] : []))),
 );
 
 /** Returns `wanted`, numbered if a function or variable around `near` already has that name: `quorum?`, then `quorum2?`. */
@@ -29,6 +29,6 @@ export function freshName(file: FileFacts, near: Expr, wanted: string): string {
 export function variableOfPattern(file: FileFacts, pattern: Expr, wanted: string): { name: string; edits: readonly TextEdit[] } {
   const own = nameInPattern(pattern);
   if (own) return { name: own, edits: [] };
-  const [name, [unused]] = [freshName(file, pattern, wanted), variablesNaming(pattern)];
+  const [name, [unused]] = [freshName(file, pattern, wanted), wholeValueVariables(pattern)];
   return { name, edits: [unused ? replace(unused.range, name) : insertAt(pattern.range.end, ` = ${name}`)] };
 }

@@ -15,7 +15,7 @@ const countOf = (name: string, text: string): number => text.split(new RegExp(`(
  * Returns the edits, plus removals of the attributes and aliases that they leave unused. Returns undefined if they leave an optional
  * parameter unused.
  */
-export function withoutOrphans(file: FileFacts, edits: readonly SuggestedEdit[]): readonly SuggestedEdit[] | undefined {
+export function withUnusedNamesRemoved(file: FileFacts, edits: readonly SuggestedEdit[]): readonly SuggestedEdit[] | undefined {
   const own = edits.filter(({ path = file.path }) => path === file.path);
   if (ignoresArgument(file, own)) return undefined;
   const removals: TextEdit[] = [];

@@ -7,17 +7,17 @@ import { insertAt } from './basic';
 import { codeOf, replaceCode } from './code';
 
 /** Turns `e` into `name(e, rest)`, or appends `|> name(rest)` if `e` is a pipeline. */
-export function wrappedIn(file: FileFacts, e: Expr, name: string, rest = ''): TextEdit {
+export function wrapInCall(file: FileFacts, e: Expr, name: string, rest = ''): TextEdit {
   const code = codeOf(file, e.range);
   if (e.kind !== 'call' || !e.piped) return replaceCode(file, e.range, `${name}(${code}${rest && `, ${rest}`})`);
   return insertAt(e.range.end, `${gapBefore(file, e)}|> ${name}(${rest})`);
 }
 
 /** Like `wrapInCall`, for the call's argument at `index`, which may be piped in. */
-export function passedThrough(file: FileFacts, call: Call, index: number, name: string, rest = ''): TextEdit | undefined {
+export function wrapArgumentInCall(file: FileFacts, call: Call, index: number, name: string, rest = ''): TextEdit | undefined {
   const argument = call.args[index];
   if (!argument || call.applied) return undefined;
-  if (index > 0 || !call.piped) return wrappedIn(file, argument, name, rest);
+  if (index > 0 || !call.piped) return wrapInCall(file, argument, name, rest);
   return insertAt(call.callee.start, `${name}(${rest})${gapBefore(file, call)}|> `);
 }
 

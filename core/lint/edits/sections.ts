@@ -4,9 +4,9 @@ import { isInTask } from '../../analysis/processes/entry-points';
 import { bindingsUsedIn, bindingsUsedOutside } from '../../analysis/values/bindings';
 import { statementOf, statementsAfter } from '../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
-import { descendants, type Expr, hasPart } from '../../elixir/ir';
+import { containsKind, descendants, type Expr } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';
-import { assigned, codeOf, replaceCode, spanOf, tupleCode } from './code';
+import { assignmentCode, codeOf, replaceCode, spanOf, tupleCode } from './code';
 import { freshName } from './names';
 
 export interface Section {
@@ -42,7 +42,7 @@ export const exprsOf = ({ statements }: Section): readonly Expr[] => statements.
 /** Extends the section over the block's final statement, if that makes no calls and the section exports variables: `{:ok, balance}`. */
 export function withResult(file: FileFacts, section: Section): Section {
   const [result, ...more] = statementsAfter(file, section.statements.at(-1) as Expr);
-  const isPlain = result && more.length === 0 && !hasPart(result, 'call', 'apply');
+  const isPlain = result && more.length === 0 && !containsKind(result, 'call', 'apply');
   return isPlain && section.exports.length > 0 ? sectionWith(file, [...section.statements, result]) : section;
 }
 
@@ -57,17 +57,17 @@ export const isKnownBefore = (file: FileFacts, e: Expr, { range, statements }: S
   );
 
 /** Wraps the section in the code that `around` generates, and rebinds the variables that later code needs. */
-export function wrap(file: FileFacts, given: Section, around: (body: string) => string, lastStep?: string): TextEdit {
+export function wrapSection(file: FileFacts, given: Section, around: (body: string) => string, lastStep?: string): TextEdit {
   const section = withResult(file, given);
   const { statements, range } = section;
   const last = statements.at(-1) as Expr;
   if (section.exports.length > 0) {
     const body = [codeOf(file, range), lastStep ?? [], exportsOf(section)].flat().join('\n');
-    return replaceCode(file, range, assigned(exportsOf(section), around(body)));
+    return replaceCode(file, range, assignmentCode(exportsOf(section), around(body)));
   }
   if (!lastStep) return replaceCode(file, range, around(codeOf(file, range)));
   const isCast = last.kind === 'call' && last.name === 'cast';
-  const isPlain = !hasPart(last, 'call');
+  const isPlain = !containsKind(last, 'call');
   const result = freshName(file, last, 'result');
   const [before, after] = isCast
     ? ['', `\n${lastStep}\n:ok`]

@@ -17,13 +17,13 @@ export function appAtomOf(file: FileFacts, project: ProjectFacts | undefined): s
 }
 
 /** A value that the user must fill in: its placeholder `code`, and the `request` to add to the suggestion's caveat. */
-export interface OpenValue {
+export interface PlaceholderValue {
   readonly code: string;
   readonly request: string;
 }
 
 /** A tab stop that, unless the user types over it, reads a setting and raises if that is missing. `what` is like "the timeout in milliseconds". */
-export function openValue(file: FileFacts, project: ProjectFacts | undefined, key: string, what: string): OpenValue {
+export function placeholderValue(file: FileFacts, project: ProjectFacts | undefined, key: string, what: string): PlaceholderValue {
   const app = appAt(project?.apps ?? [], file.path)?.name ?? 'my_app';
   return {
     code: tabStop(`Application.fetch_env!(:${app}, :${key})`),
@@ -32,14 +32,14 @@ export function openValue(file: FileFacts, project: ProjectFacts | undefined, ke
 }
 
 /** Whether an edit may introduce a setting for the number of nodes. Not in a package, whose users would lack it, nor with an autoscaler. */
-export function mayFixClusterSize(project: ProjectFacts | undefined): boolean {
+export function allowsStaticClusterSize(project: ProjectFacts | undefined): boolean {
   const limits = project?.replicas.filter(({ kind }) => kind === 'HorizontalPodAutoscaler') ?? [];
   return !project?.package && new Set(limits.map(({ count }) => count)).size < 2;
 }
 
 /** Whether an edit may introduce a setting that lists the nodes. Discovered nodes have no stable names, except in a StatefulSet. */
-function mayFixMembers(project: ProjectFacts | undefined): boolean {
-  if (!project || !mayFixClusterSize(project)) return !project;
+function allowsStaticNodeList(project: ProjectFacts | undefined): boolean {
+  if (!project || !allowsStaticClusterSize(project)) return !project;
   const isDiscovered = formationOf(project).deployments.some(({ discovery }) =>
     discovery.some(({ mechanism, enabled }) => mechanism !== 'hosts' && enabled.kind !== 'unknown' && enabled.value),
   );
@@ -55,7 +55,7 @@ export function configuredNodes(file: FileFacts, project: ProjectFacts | undefin
   const keys = project?.config.filter((entry) => `:${entry.app}` === app && entry.keys.length === 1).flatMap((entry) => entry.keys) ?? [];
   const known = keys.includes(key) ? key : keys.find((name) => /^(?:cluster_)?nodes$/.test(name));
   // The configuration of a package is not shipped with it.
-  if (project?.package || (!known && !mayFixMembers(project))) return undefined;
+  if (project?.package || (!known && !allowsStaticNodeList(project))) return undefined;
   return `Application.fetch_env!(${app}, ${tabStop(`:${known ?? key}`)})`;
 }
 

@@ -5,7 +5,7 @@ import { atomOrTagOf, type Case, type Expr, tagOf } from '../../elixir/ir';
 import type { Range, TextEdit } from '../../text/positions';
 import { tabStop } from '../suggestion';
 import { replace } from './basic';
-import { assigned, codeOf, doBlock, endOfLastLine, insertAbove, insertAfter, replaceCode } from './code';
+import { assignmentCode, codeOf, doBlock, endOfLastLine, insertAbove, insertAfter, replaceCode } from './code';
 import { freshName } from './names';
 
 /** Inserts statements or comments before the statement that holds `e`. Do not combine it with another edit of that statement. */
@@ -50,7 +50,7 @@ export function failureAt(file: FileFacts, statement: Expr, reason: string, mess
 
 /** Builds a `case subject do … end` statement. A multi-line subject is bound to `name` first. */
 export const caseCode = (subject: string, name: string, clauses: readonly string[], isBound = subject.includes('\n')): string =>
-  doBlock(isBound ? `${assigned(name, subject)}\n\ncase ${name}` : `case ${subject}`, clauses.join('\n'));
+  doBlock(isBound ? `${assignmentCode(name, subject)}\n\ncase ${name}` : `case ${subject}`, clauses.join('\n'));
 
 export const caseOn = (file: FileFacts, call: Expr, clauses: readonly string[], edits: readonly TextEdit[] = []): string =>
   caseCode(codeOf(file, call.range, edits), freshName(file, call, 'result'), clauses);

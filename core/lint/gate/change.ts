@@ -27,7 +27,7 @@ export interface Refusal {
 }
 
 /** The faults that the file did not have before, or had less often. */
-export function added({ before, after }: Change, faultsOf: (file: FileFacts) => readonly Fault[]): readonly Fault[] {
+export function newFaults({ before, after }: Change, faultsOf: (file: FileFacts) => readonly Fault[]): readonly Fault[] {
   const now = faultsOf(after);
   const known = now.length > 0 ? faultsOf(before).map(({ reason }) => reason) : [];
   return now.filter(({ reason }) => {
@@ -38,4 +38,4 @@ export function added({ before, after }: Change, faultsOf: (file: FileFacts) => 
 }
 
 /** Deduplicates faults by reason, so that one more use of an already undefined name is not a new fault. */
-export const distinct = (faults: readonly Fault[]): readonly Fault[] => [...new Map(faults.map((one) => [one.reason, one])).values()];
+export const distinctFaults = (faults: readonly Fault[]): readonly Fault[] => [...new Map(faults.map((one) => [one.reason, one])).values()];

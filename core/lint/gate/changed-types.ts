@@ -9,7 +9,7 @@ import { type Expr, type MapExpr, tagOf, tupleItems } from '../../elixir/ir';
 import type { Change, Fault } from './change';
 
 const unknown = 'unknown';
-const literals: Partial<Record<Expr['kind'], string>> = {
+const literalTypeNames: Partial<Record<Expr['kind'], string>> = {
   atom: 'an atom',
   integer: 'a number',
   float: 'a number',
@@ -27,7 +27,7 @@ export function changedTypes({ before, after }: Change): readonly Fault[] {
     // If any type is unknown, ignore literal types: the literal may have moved into that value. A change of time type always counts.
     const isCertain = ![...earlier, ...types].includes(unknown);
     const only = (these: readonly string[], others: readonly string[]) =>
-      these.find((type) => type !== unknown && !others.includes(type) && (isCertain || !Object.values(literals).includes(type)));
+      these.find((type) => type !== unknown && !others.includes(type) && (isCertain || !Object.values(literalTypeNames).includes(type)));
     const [gone, come] = [only(earlier, types), only(types, earlier)];
     return gone && come ? { reason: `changes ${place} from ${gone} to ${come}` } : [];
   });
@@ -39,7 +39,7 @@ function typesIn(file: FileFacts): ReadonlyMap<string, readonly string[]> {
   const returned = new Set<string>();
   function note(place: string, value: Expr, isField = false, depth = 0): void {
     for (const e of resultsOf(definitionOf(file, value)).map((result) => definitionOf(file, result))) {
-      const literal = literals[e.kind];
+      const literal = literalTypeNames[e.kind];
       for (const type of literal ? [literal] : originsOf(file, e).map((origin) => timeTypeOf(origin, e, isField)))
         addToGroup(types, place, type);
       if (!isField && e.kind === 'map' && e.struct?.kind === 'alias') returned.add(e.struct.name);

@@ -4,16 +4,16 @@ import { bindingAt, usesOf } from '../../analysis/values/bindings';
 import { capturesOf, clausesOf, localCallsOf } from '../../analysis/values/data-flow';
 import { enclosing, type FileFacts, functionClauseOf, functionsIn, type ModuleDef, textOf } from '../../elixir/facts';
 import { type Clause, descendants, type Expr, isAtom, isVariable, type Variable } from '../../elixir/ir';
-import { added, type Change, distinct, type Fault } from './change';
+import { type Change, distinctFaults, type Fault, newFaults } from './change';
 import { isMacroSyntax } from './undefined-names';
 
 export const deadCode = (change: Change): readonly Fault[] =>
-  added(change, (file) => [
+  newFaults(change, (file) => [
     ...[...unusedVariables(file), ...file.modules.flatMap((module) => unusedDefinitions(file, module))].map((what) => ({
       reason: `leaves ${what} unused`,
     })),
     ...unreachableClauses(file),
-    ...distinct(scatteredClauses(file)),
+    ...distinctFaults(scatteredClauses(file)),
   ]);
 
 function unusedVariables(file: FileFacts): readonly string[] {
@@ -31,7 +31,7 @@ const isRepeated = (variable: Variable, patterns: readonly Expr[]): boolean =>
   patterns.flatMap((pattern) => [...descendants(pattern)]).filter((e) => isVariable(e, variable.name)).length > 1;
 
 /** Attributes that the compiler reads, so they never count as unused. */
-const reserved = /^(?:impl|behaviour|derive|enforce_keys|\w*doc|compile|dialyzer|deprecated)$/;
+const compilerAttributePattern = /^(?:impl|behaviour|derive|enforce_keys|\w*doc|compile|dialyzer|deprecated)$/;
 const aliasDirective = /^[ \t]*alias [\w.]+(?:\{[^}]*\}|, as: \w+)?/gm;
 
 /** Attributes and aliases are looked for in the text: type specs and templates use them too, and are not in the IR. */
@@ -45,7 +45,7 @@ function unusedDefinitions(file: FileFacts, module: ModuleDef): readonly string[
       def.kind === 'defp' && [...localCallsOf(file, def), ...capturesOf(file, def)].every((e) => functionClauseOf(file, e)?.def === def),
   );
   const attributes = [...module.attributes].filter(
-    ([name, writes]) => !reserved.test(name) && words.filter((word) => word === `@${name}`).length <= writes.length,
+    ([name, writes]) => !compilerAttributePattern.test(name) && words.filter((word) => word === `@${name}`).length <= writes.length,
   );
   return [
     ...functions.map(({ name, arity }) => `the function \`${name}/${arity}\``),
@@ -56,7 +56,9 @@ function unusedDefinitions(file: FileFacts, module: ModuleDef): readonly string[
 
 function unreachableClauses(file: FileFacts): readonly Fault[] {
   const groups = [...functionsIn(file).map(clausesOf), ...file.exprs.flatMap(clauseGroupsOf)];
-  const hidden = groups.flatMap((group) => group.filter((clause, at) => group.slice(0, at).some((earlier) => hides(earlier, clause))));
+  const hidden = groups.flatMap((group) =>
+    group.filter((clause, at) => group.slice(0, at).some((earlier) => shadowsClause(earlier, clause))),
+  );
   const conditions = file.exprs.flatMap((e) => (e.kind === 'cond' ? e.clauses.slice(0, -1) : []));
   return [...hidden, ...conditions.filter(({ patterns }) => isAtom(patterns[0], 'true'))].map(() => ({
     reason: 'leaves a clause that can never match',
@@ -68,7 +70,7 @@ function clauseGroupsOf(e: Expr): readonly (readonly Clause[])[] {
   return e.kind === 'try' ? [e.rescue, e.catch, e.otherwise] : e.kind === 'with' ? [e.otherwise] : [];
 }
 
-function hides({ patterns, guard }: Clause, later: Clause): boolean {
+function shadowsClause({ patterns, guard }: Clause, later: Clause): boolean {
   const coversAll = (all: readonly Expr[], others: readonly Expr[]): boolean =>
     all.length === others.length && all.every((one, at) => covers(one, others[at] as Expr));
   function covers(a: Expr, b: Expr): boolean {

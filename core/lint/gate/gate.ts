@@ -6,11 +6,11 @@
 import type { SourceFile, Sources } from '../../analysis/sources/source-file';
 import { groupBy, onceFor } from '../../elixir/facts';
 import { OutOfSteps, withBudget } from '../../elixir/step-budget';
-import { asDeclared } from '../../project/evidence';
+import { withClusterSetting } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 import type { Label } from '../../text/labels';
 import { type LintFinding, type LintOptions, lint, lintManifest, lintProject, type Manifest, ruleBudget } from '../linter';
-import { createManifestPrefilter, createPrefilter, speakingIn } from '../prefilter';
+import { applicableRulesIn, createManifestPrefilter, createPrefilter } from '../prefilter';
 import type { EditClass, Rule } from '../rule';
 import type { Change, Fault, Refusal } from './change';
 import { changedTypes } from './changed-types';
@@ -24,7 +24,7 @@ export interface GateContext {
   /** Findings before the edit, by path, to avoid linting those files again. */
   readonly known?: ReadonlyMap<string, readonly LintFinding[]>;
   /** The rules whose findings the edit is meant to resolve. */
-  readonly curing?: readonly Rule[];
+  readonly targetFinding?: readonly Rule[];
   /** Parses the files if there is no project. */
   readonly sources: Pick<Sources, 'of'>;
 }
@@ -55,10 +55,10 @@ export function refusalOf(
 }
 
 /** Yields faults lazily, cheapest check first, since the caller stops at the first fault that it does not accept. */
-function* faultsOf(files: readonly EditedFile[], { options, sources, known, curing = [] }: GateContext): Iterable<Fault> {
+function* faultsOf(files: readonly EditedFile[], { options, sources, known, targetFinding = [] }: GateContext): Iterable<Fault> {
   const real = options.context.project;
   const supposed = real?.supposing(new Map(files.map(({ path, after }) => [path, after])));
-  const project = supposed && asDeclared(supposed, options.cluster);
+  const project = supposed && withClusterSetting(supposed, options.cluster);
   for (const { path, isElixir, before, after } of files) {
     const versionOf = (text: string, project: ProjectFacts | undefined) => {
       const source = isElixir ? (project?.sources ?? sources).of(path, text) : undefined;
@@ -71,14 +71,14 @@ function* faultsOf(files: readonly EditedFile[], { options, sources, known, curi
     const remaining = now.findings();
     yield* newFindings(remaining, () => known?.get(path) ?? old.findings());
     const findingsIn = (text: string) => (text === after ? remaining : versionOf(text, real).findings());
-    if (change) yield* hiddenFindings(change, (text) => findingsIn(text).filter(({ rule }) => !curing.includes(rule)));
+    if (change) yield* hiddenFindings(change, (text) => findingsIn(text).filter(({ rule }) => !targetFinding.includes(rule)));
   }
 }
 
 const prefiltersOf = onceFor((rules: readonly Rule[]) => ({ code: createPrefilter(rules), manifest: createManifestPrefilter(rules) }));
 
 function findingsInCode(source: SourceFile, options: LintOptions): readonly LintFinding[] {
-  const candidates = speakingIn(options.context.project, source, prefiltersOf(options.rules).code(source.text));
+  const candidates = applicableRulesIn(options.context.project, source, prefiltersOf(options.rules).code(source.text));
   return lint(source.facts(), { ...options, candidates }).findings;
 }
 

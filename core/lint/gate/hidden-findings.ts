@@ -1,9 +1,9 @@
 /** Findings that disappear only because an edit moves their call into another process, where their rule loses track of its result. */
-import { runnersOf } from '../../analysis/calls/call-graph';
+import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
 import { isCompared, isResultUsed } from '../../analysis/values/result-branches';
 import { type FileFacts, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
-import { functionsThat } from '../../libraries/functions';
+import { functionsWithEffect } from '../../libraries/functions';
 import { applyEdits, contains } from '../../text/positions';
 import type { LintFinding } from '../linter';
 import type { Change, Fault } from './change';
@@ -42,8 +42,9 @@ function movedCalls({ before, after }: Change): readonly (readonly [Call, Call])
   });
 }
 
-const spawning: ReadonlySet<string> = new Set(functionsThat('another process'));
+const spawnFunctions: ReadonlySet<string> = new Set(functionsWithEffect('another process'));
 
-const spawnsAround = (file: FileFacts, call: Call): number => runnersOf(file, call).filter((runner) => spawning.has(runner)).length;
+const spawnsAround = (file: FileFacts, call: Call): number =>
+  enclosingRunnersOf(file, call).filter((runner) => spawnFunctions.has(runner)).length;
 
-const isHandled = (file: FileFacts, call: Call): boolean => isCompared(file, call) || runnersOf(file, call).includes('catch');
+const isHandled = (file: FileFacts, call: Call): boolean => isCompared(file, call) || enclosingRunnersOf(file, call).includes('catch');

@@ -2,11 +2,11 @@
 import unpack from 'netsplit:rule-pages';
 import type { Page } from './page';
 
-const empty: Page = { reason: '', rationale: '', sections: [], examples: [], references: [] };
+const emptyPage: Page = { reason: '', rationale: '', sections: [], examples: [], references: [] };
 
 let pages: ReadonlyMap<string, unknown> | undefined;
 
 export function pageOf({ id }: { readonly id: string }): Page {
   pages ??= new Map(Object.entries(unpack()));
-  return (pages.get(id) ?? empty) as Page;
+  return (pages.get(id) ?? emptyPage) as Page;
 }

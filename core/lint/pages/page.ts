@@ -49,7 +49,7 @@ export interface ShownExample extends Pick<Example, 'title' | 'bad' | 'good' | '
   /** The example's Markdown, without its heading. */
   readonly markdown: string;
   /** Like `markdown`, but with only one correction. Absent if the example shows none. */
-  readonly withOneRemedy?: string;
+  readonly withOneCorrection?: string;
 }
 
 /** An example with its location in a Markdown file. */

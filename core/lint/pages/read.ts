@@ -14,7 +14,7 @@ export const pageMarker =
 export const proofOpening = 'The fix is proven on real nodes:';
 
 /** Fixed sentences that configure a test case when they appear as a paragraph in it. */
-export const sentences = { noSuggestion: 'No edit is suggested.', emptyProject: 'In a project without other files.' };
+export const caseSentences = { noSuggestion: 'No edit is suggested.', emptyProject: 'In a project without other files.' };
 
 const exampleTitles = ['Example', 'Examples', 'More examples'];
 const rationaleTitles = ['Background', 'How to fix it', 'Cause and fix'];
@@ -57,7 +57,7 @@ export function readPage(file: string, source: string): { readonly page: Page; r
       markdown: text.slice(ranges.body.start, ranges.body.end),
       ...(bad !== undefined &&
         (good ?? suggested?.[0]) !== undefined && {
-          withOneRemedy: without(ranges.body, ranges.good ? ranges.suggested : ranges.alternatives),
+          withOneCorrection: without(ranges.body, ranges.good ? ranges.suggested : ranges.alternatives),
         }),
     })),
     references: (named('References')?.blocks ?? []).flatMap(({ token, line }) => {
@@ -83,13 +83,13 @@ function casesIn(file: string, blocks: readonly Block[], depth: number): readonl
   return sections.map((section) => caseOf(file, section));
 }
 
-const label =
+const labelPattern =
   /^(?:With `(?<other>[^`]+)`|(?<kind>Reported|Not reported|Fixed|Suggested|Or|And)(?: as (?<severity>error|warning|info|hint))?(?<strict> in the strict profile)?(?:, in `(?<path>[^`]+)`)?):$/;
 
 /** The label above the code at `line`. */
 function labelOf(file: string, line: number, above: Block | undefined): Readonly<Record<string, string | undefined>> {
   const text = above?.token.type === 'paragraph' ? above.token.raw.trim() : '';
-  const known = label.exec(text)?.groups;
+  const known = labelPattern.exec(text)?.groups;
   if (known) return known;
   const labels = '`Reported:`, `Not reported:`, `Fixed:`, `Suggested:`, `Or:` or ``With `PATH`:``';
   if (above && /^.*:$/.test(text)) throw new Error(`${file}:${above.line}: Unknown label “${text}”. Write ${labels}.`);
@@ -111,10 +111,10 @@ function caseOf(file: string, { title, heading, blocks }: Section): Case {
     const fail = (problem: string): never => {
       throw new Error(`${file}:${line}: ${problem}`);
     };
-    if (token.raw.trim() === sentences.emptyProject) found.project ??= {};
+    if (token.raw.trim() === caseSentences.emptyProject) found.project ??= {};
     const remaining = /^A finding of `([a-z-]+)` remains\b/.exec(token.raw)?.[1];
     if (remaining) found.remaining = remaining;
-    if (token.raw.trim() === sentences.noSuggestion) {
+    if (token.raw.trim() === caseSentences.noSuggestion) {
       found.suggested = [];
       extend('suggested', start, end);
     }

@@ -1,27 +1,27 @@
 /** Builds the source text that replaces a call when its wrapper is inlined. */
 
-import { canMove } from '../../analysis/solver/inline';
-import { defaultsOf, namedIn } from '../../analysis/summaries/wrappers';
+import { canSubstituteArgument } from '../../analysis/solver/inline';
+import { defaultsOf, simplifyToVariable } from '../../analysis/summaries/wrappers';
 import { usesOfPattern } from '../../analysis/values/bindings';
-import { writtenTo } from '../../analysis/values/evaluation/attributes';
+import { attributeValueOf } from '../../analysis/values/evaluation/attributes';
 import { isLogging } from '../../analysis/values/logging';
 import { type FileFacts, type FunctionDef, functionClauseOf, isInCapture, moduleOf, parentOf, textOf } from '../../elixir/facts';
-import { type Call, calledName, descendants, type Expr, hasPart, isVariable, statementsOf } from '../../elixir/ir';
+import { type Call, calledName, containsKind, descendants, type Expr, isVariable, statementsOf } from '../../elixir/ir';
 import { contains, indentationAt, type Range } from '../../text/positions';
 
 /** Text of the wrapper, or the index of an argument of the call. */
-export type Piece = string | number;
+export type CodePiece = string | number;
 
-export interface Helper {
+export interface WrapperDefinition {
   readonly home: FileFacts;
   readonly def: FunctionDef;
 }
 
-export interface CallSite extends Helper {
+export interface CallSite extends WrapperDefinition {
   readonly call: Call;
   /** The expression of the wrapper that computes its result. */
   readonly result: Expr;
-  readonly pieces: readonly Piece[];
+  readonly pieces: readonly CodePiece[];
   /** The pieces, with the arguments filled in. */
   readonly code: string;
   /** The parameter name for each argument of the call. */
@@ -33,22 +33,22 @@ export interface CallSite extends Helper {
 }
 
 /** Inlines one call as text. Returns undefined if substituting the arguments could change the meaning. */
-export function callSiteOf(file: FileFacts, call: Call, { home, def }: Helper): CallSite | undefined {
+export function callSiteOf(file: FileFacts, call: Call, { home, def }: WrapperDefinition): CallSite | undefined {
   const clause = def.clauses[0]?.clause;
   const result = clause && resultOf(home, clause.body);
-  if (!clause || !result || call.applied || !fitsAt(file, call, result, home)) return undefined;
-  const names = clause.patterns.map(namedIn).flatMap((e) => (e.kind === 'variable' ? e.name : []));
+  if (!clause || !result || call.applied || !canInlineAt(file, call, result, home)) return undefined;
+  const names = clause.patterns.map(simplifyToVariable).flatMap((e) => (e.kind === 'variable' ? e.name : []));
   const omitted = [...defaultsOf(home, def)].slice(call.args.length - def.minArity);
   const parameters = names.filter((_, at) => !omitted.some(([index]) => index === at));
   const values = new Map<string | undefined, Expr>([
     ...call.args.map((value, at) => [parameters[at], value] as const),
     ...omitted.map(([at, value]) => [names[at], value] as const),
   ]);
-  if (names.length < def.arity || ![...values].every(([name = '', value]) => canMove(value, name, result))) return undefined;
+  if (names.length < def.arity || ![...values].every(([name = '', value]) => canSubstituteArgument(value, name, result))) return undefined;
 
   const isLocal = moduleOf(file, call) === def.module;
-  const scope = hasPart(result, 'match') ? [functionClauseOf(file, call)?.clause ?? call] : call.args;
-  const holes: Hole[] = [];
+  const scope = containsKind(result, 'match') ? [functionClauseOf(file, call)?.clause ?? call] : call.args;
+  const holes: Substitution[] = [];
   for (const e of descendants(result)) {
     const value = e.kind === 'variable' ? values.get(e.name) : undefined;
     if (value) {
@@ -59,7 +59,7 @@ export function callSiteOf(file: FileFacts, call: Call, { home, def }: Helper): 
     } else if (e.kind === 'variable' && !/^[_&]/.test(e.name)) {
       if (scope.some((root) => [...descendants(root)].some((other) => isVariable(other, e.name)))) return undefined;
     } else if (e.kind === 'attribute' && def.module.attributes.get(e.name)?.length !== 1) return undefined;
-    else if (!isLocal) holes.push(...qualified(home, e));
+    else if (!isLocal) holes.push(...qualifyName(home, e));
   }
 
   const [from, to] = [indentationAt(home.text, result.range.start), indentationAt(file.text, call.range.start)];
@@ -90,8 +90,8 @@ function resultOf(home: FileFacts, body: Expr): Expr | undefined {
  * Whether `result` can be inlined at the call. A function-level `rescue` is not an expression, captures do not nest, and a multi-line
  * string cannot be reindented.
  */
-function fitsAt(file: FileFacts, call: Call, result: Expr, home: FileFacts): boolean {
-  if (result.kind === 'try' || (isInCapture(file, call) && hasPart(result, 'fn', 'capture', 'clause'))) return false;
+function canInlineAt(file: FileFacts, call: Call, result: Expr, home: FileFacts): boolean {
+  if (result.kind === 'try' || (isInCapture(file, call) && containsKind(result, 'fn', 'capture', 'clause'))) return false;
   return ![...descendants(result)].some((e) => 'parts' in e && textOf(home, e.range).includes('\n'));
 }
 
@@ -131,23 +131,23 @@ function needsParentheses(file: FileFacts, call: Call, result: Expr): boolean {
   return functionClauseOf(file, call)?.oneLine === true || (kind !== 'block' && kind !== 'match' && kind !== 'clause');
 }
 
-interface Hole {
+interface Substitution {
   readonly range: Range;
-  readonly pieces: readonly Piece[];
+  readonly pieces: readonly CodePiece[];
 }
 
 /** Returns replacements that make an alias, local call or attribute valid outside the wrapper's module. */
-function qualified(home: FileFacts, e: Expr): readonly Hole[] {
+function qualifyName(home: FileFacts, e: Expr): readonly Substitution[] {
   if (e.kind === 'alias') return [{ range: e.range, pieces: [e.name] }];
   if (e.kind === 'call' && e.module && e.module !== 'Kernel' && !e.applied) return [{ range: e.callee, pieces: [calledName(e)] }];
-  const value = e.kind === 'attribute' ? writtenTo(home, e) : undefined;
+  const value = e.kind === 'attribute' ? attributeValueOf(home, e) : undefined;
   if (!value) return [];
-  const holes = [...descendants(value)].flatMap((part) => qualified(home, part));
+  const holes = [...descendants(value)].flatMap((part) => qualifyName(home, part));
   return [{ range: e.range, pieces: piecesOf(home, value.range, holes) }];
 }
 
-function piecesOf({ text }: FileFacts, range: Range, holes: readonly Hole[]): readonly Piece[] {
-  const pieces: Piece[] = [];
+function piecesOf({ text }: FileFacts, range: Range, holes: readonly Substitution[]): readonly CodePiece[] {
+  const pieces: CodePiece[] = [];
   let at = range.start;
   for (const hole of holes.filter((each) => contains(range, each.range)).sort((a, b) => a.range.start - b.range.start)) {
     pieces.push(text.slice(at, hole.range.start), ...hole.pieces);
@@ -159,7 +159,13 @@ function piecesOf({ text }: FileFacts, range: Range, holes: readonly Hole[]): re
 /**
  * Splits the result into pieces. If it is a call with a parameter as first argument, it is piped exactly when the caller pipes that value.
  */
-function piecesOfResult(file: FileFacts, call: Call, { home, def }: Helper, result: Expr, holes: readonly Hole[]): readonly Piece[] {
+function piecesOfResult(
+  file: FileFacts,
+  call: Call,
+  { home, def }: WrapperDefinition,
+  result: Expr,
+  holes: readonly Substitution[],
+): readonly CodePiece[] {
   const isDelegate = def.kind === 'defdelegate';
   if (result.kind !== 'call' || result.blocks || !(isDelegate || (!result.applied && result.args[0]?.kind === 'variable')))
     return piecesOf(home, result.range, holes);

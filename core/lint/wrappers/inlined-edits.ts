@@ -3,7 +3,7 @@
  * its edits are mapped back. This needs extra parsing, so it happens only when edits are requested.
  */
 
-import { operationsIn } from '../../analysis/solver/operations';
+import { inlineWrappersIn } from '../../analysis/solver/operations';
 import type { Sources } from '../../analysis/sources/source-file';
 import type { Code } from '../../analysis/summaries/project-code';
 import type { Wrapper } from '../../analysis/summaries/wrappers';
@@ -11,7 +11,7 @@ import { type FileFacts, findFunction, findModule } from '../../elixir/facts';
 import { splitName } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
 import type { SuggestedEdit, Suggestion } from '../rule';
-import { callSiteOf, type Helper } from './call-site';
+import { callSiteOf, type WrapperDefinition } from './call-site';
 import { mapEdits } from './map-edits';
 import { inlineText, type SourceMap, toInlined } from './source-map';
 
@@ -26,7 +26,11 @@ export interface InlinedFile {
 }
 
 /** The definition of a wrapper that `file` calls. */
-export function helperOf({ name: fullName, parameters }: Wrapper, file: FileFacts, code: Code | undefined): Helper | undefined {
+export function wrapperDefinitionOf(
+  { name: fullName, parameters }: Wrapper,
+  file: FileFacts,
+  code: Code | undefined,
+): WrapperDefinition | undefined {
   const { module, name } = splitName(fullName);
   const path = findModule(file, module) ? undefined : code?.functionsNamed(fullName)[0]?.path;
   const home = path === undefined ? file : code?.factsAt(path);
@@ -41,8 +45,8 @@ export function inlinedFileOf(written: FileFacts, code: Code | undefined, source
   const maps: SourceMap[] = [];
   let file = written;
   while (maps.length < maxLevels && !file.broken) {
-    const sites = operationsIn(file, code).expansions.flatMap(({ call, path: [wrapper] }) => {
-      const helper = wrapper && helperOf(wrapper, file, code);
+    const sites = inlineWrappersIn(file, code).expansions.flatMap(({ call, path: [wrapper] }) => {
+      const helper = wrapper && wrapperDefinitionOf(wrapper, file, code);
       return (helper && callSiteOf(file, call, helper)) ?? [];
     });
     const map = inlineText(file, sites);

@@ -1,19 +1,19 @@
 /** Maps edits of the inlined text back to edits of the original source. */
 
-import { canMove } from '../../analysis/solver/inline';
+import { canSubstituteArgument } from '../../analysis/solver/inline';
 import { bindingOf } from '../../analysis/values/bindings';
 import { enclosing, type FileFacts, type FunctionDef, firstFound, textOf } from '../../elixir/facts';
-import { calledName, children, type Expr, hasPart } from '../../elixir/ir';
+import { calledName, children, containsKind, type Expr } from '../../elixir/ir';
 import { applyEdits, contains, indentationAt, overlaps, type Range, type TextEdit } from '../../text/positions';
 import { replace } from '../edits/basic';
 import { replaceCode } from '../edits/code';
 import { withBlankMarkers, withTabStopsAround } from '../edits/markers';
 import type { SuggestedEdit } from '../rule';
-import type { CallSite, Piece } from './call-site';
-import { isOnlyCall, type Mapping, type SourceMap, totalGrowthOf, toWritten } from './source-map';
+import type { CallSite, CodePiece } from './call-site';
+import { isOnlyCall, type Mapping, type SourceMap, toOriginal, totalGrowthOf } from './source-map';
 
 /** The inlined text after the edits. `text` contains tab stop markers; `file` is parsed from it with spaces in their place. */
-interface Edited {
+interface EditedInlinedText {
   readonly written: FileFacts;
   readonly file: FileFacts;
   readonly text: string;
@@ -51,9 +51,9 @@ export function mapEdits(
       if (!site) return undefined;
       const free = exprs.filter((e) => !calls.some((call) => overlaps(call.range, e.range)));
       const same = free.filter((e) => isSameCode(textOf(edited.file, e.range), site.code));
-      const call = firstFound([...same, ...free], (e) => asCall(edited, site, e, exprs));
+      const call = firstFound([...same, ...free], (e) => restoreWrapperCall(edited, site, e, exprs));
       const whole = contains(inlined, region.range) ? range : undefined;
-      const moved = call || !isOnlyCall(map, site) ? undefined : firstFound(free, (e) => intoHelper(edited, site, e, whole));
+      const moved = call || !isOnlyCall(map, site) ? undefined : firstFound(free, (e) => moveIntoWrapper(edited, site, e, whole));
       if (call) calls.push(call);
       else if (moved) {
         calls.push(moved.call);
@@ -61,7 +61,7 @@ export function mapEdits(
       } else if (site.isReplaceable) replaced.add(site);
       else return undefined;
     }
-    inCallers.push(replace(toWritten(map, region.range), textAfter(text, range, calls)));
+    inCallers.push(replace(toOriginal(map, region.range), textAfter(text, range, calls)));
   }
   if (mappings.some(({ site }) => site && inCallers.some((edit) => changesWrapper(site, edit, written)))) return undefined;
   const isUnused = (def: FunctionDef): boolean => mappings.every(({ site }) => site?.def !== def || replaced.has(site));
@@ -118,26 +118,26 @@ function withParentheses(text: string, { pieces }: CallSite, { range }: Expr): R
 }
 
 /** Replaces `e` by a call of the wrapper, if it is the wrapper's code for some arguments. */
-function asCall({ written, text }: Edited, site: CallSite, e: Expr, exprs: readonly Expr[]): TextEdit | undefined {
+function restoreWrapperCall({ written, text }: EditedInlinedText, site: CallSite, e: Expr, exprs: readonly Expr[]): TextEdit | undefined {
   const range = withParentheses(text, site, e);
   const skipBlanks = (at: number): number => at + text.slice(at, range.end).search(/\S|$/);
 
   /** Returns the code of each argument, by its index. */
-  function match([piece, ...rest]: readonly Piece[], from: number): ReadonlyMap<number, string> | undefined {
+  function match([piece, ...rest]: readonly CodePiece[], from: number): ReadonlyMap<number, string> | undefined {
     if (piece === undefined) return from === range.end ? new Map() : undefined;
     const at = skipBlanks(from);
     if (typeof piece === 'string') return text.startsWith(piece, at) ? match(rest, at + piece.length) : undefined;
     return firstFound(exprs, (argument) => {
       const { start, end } = withTabStopsAround(text, argument.range);
       const others = start === at ? match(rest, end) : undefined;
-      if (!others || !canMove(argument, site.parameters[piece] as string, site.result)) return undefined;
+      if (!others || !canSubstituteArgument(argument, site.parameters[piece] as string, site.result)) return undefined;
       const needsBrackets = argument.kind === 'list' && argument.bare && piece < site.call.args.length - 1;
       const code = needsBrackets ? `[${text.slice(start, end)}]` : text.slice(start, end);
       return (others.get(piece) ?? code) === code ? new Map(others).set(piece, code) : undefined;
     });
   }
 
-  const tokens = site.pieces.flatMap((piece): Piece[] => (typeof piece === 'string' ? (piece.match(/\w+|\S/g) ?? []) : [piece]));
+  const tokens = site.pieces.flatMap((piece): CodePiece[] => (typeof piece === 'string' ? (piece.match(/\w+|\S/g) ?? []) : [piece]));
   const found = match(tokens, range.start);
   if (!found) return undefined;
   const args = site.call.args.map((arg, at) => replace(arg.range, found.get(at) ?? textOf(written, arg.range)));
@@ -149,8 +149,8 @@ function asCall({ written, text }: Edited, site: CallSite, e: Expr, exprs: reado
  * Moves `e` into the wrapper as its new result, if it uses exactly the call's arguments. `e` must call the same function as before, or
  * cover `whole`, the edited range of the inlined code.
  */
-function intoHelper(
-  { written, file, text }: Edited,
+function moveIntoWrapper(
+  { written, file, text }: EditedInlinedText,
   site: CallSite,
   e: Expr,
   whole: Range | undefined,
@@ -175,7 +175,7 @@ function intoHelper(
     uses.push(replace(part.range, parameters[at] as string));
     // An argument is evaluated once, before the wrapper runs.
     const isDeferred = enclosing(file, part, 'clause', 'try') !== enclosing(file, e, 'clause', 'try');
-    return part.kind === 'variable' || !hasPart(part, 'call', 'apply', 'variable') || (!isDeferred && useCount(at) === 1);
+    return part.kind === 'variable' || !containsKind(part, 'call', 'apply', 'variable') || (!isDeferred && useCount(at) === 1);
   }
 
   if (!abstract(e) || site.pieces.some((piece) => typeof piece === 'number' && useCount(piece) === 0)) return undefined;

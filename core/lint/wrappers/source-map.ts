@@ -1,6 +1,6 @@
 /** Inlines one level of wrapper calls in a file's text, and maps ranges between the original and the result. */
 
-import { everyCallSeen, localCallsOf } from '../../analysis/values/data-flow';
+import { areAllCallsKnown, localCallsOf } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionDef, functionClauseOf, groupBy } from '../../elixir/facts';
 import { applyEdits, contains, type Range, type TextEdit } from '../../text/positions';
 import { withPreamble } from '../edits/leftovers';
@@ -50,7 +50,7 @@ export function inlineText(written: FileFacts, all: readonly CallSite[]): Source
 /** Whether a function has no use but `count` calls. The text is searched too: templates, `quote` and type specs are not in the IR. */
 function isRemovable(file: FileFacts, def: FunctionDef, count: number): boolean {
   const clause = def.clauses[0]?.clause;
-  if (!clause || !everyCallSeen(file, def) || localCallsOf(file, def).length !== count) return false;
+  if (!clause || !areAllCallsKnown(file, def) || localCallsOf(file, def).length !== count) return false;
   const { start, end } = withPreamble(file, clause.range);
   const [above, below] = [file.text.slice(def.module.range.start, start), file.text.slice(end, def.module.range.end)];
   const mention = new RegExp(String.raw`(?<![\w.:@\x60])${def.name.replace('?', '\\?')}(?:\(|/\d|: ${def.arity}\b)`, 'g');
@@ -80,7 +80,7 @@ export function toInlined({ mappings }: SourceMap, range: Range): Range | undefi
 }
 
 /** Maps a range of the inlined text to the original. The range must not split a mapping. A removed wrapper at either end is excluded. */
-export function toWritten({ mappings }: SourceMap, { start, end }: Range): Range {
+export function toOriginal({ mappings }: SourceMap, { start, end }: Range): Range {
   const last = end - totalGrowthOf(mappings.filter(({ inlined }) => inlined.start < end));
   return { start: Math.min(last, start - totalGrowthOf(mappings.filter(({ inlined }) => inlined.end <= start))), end: last };
 }

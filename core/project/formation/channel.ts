@@ -1,21 +1,22 @@
 /** Checks that the channel on which libcluster_postgres nodes announce themselves is valid in PostgreSQL. */
 import { postgresChannel } from '../../libraries/libcluster';
 import { literalOf } from '../platforms/values';
-import { isBefore, isUnreleased } from '../project';
-import { type Doubt, type Problem, placeOf, related, rpcOn, type Subject } from './problem';
+import { isDependencyOlderThan, isUnreleased } from '../project';
+import { type CheckContext, type ManualCheck, type Problem, placeOf, relatedLocation, rpcCommandFor } from './problem';
 
 const { strategy, option: key, limit, quotedSince } = postgresChannel;
 
 /** Matches channel names that `NOTIFY` accepts unquoted and does not case-fold. */
 const plainIdentifier = /^[a-z_][a-z\d_$]*$/;
 
-export function* testChannel(subject: Subject): Iterable<Problem | Doubt> {
+export function* checkPostgresChannel(subject: CheckContext): Iterable<Problem | ManualCheck> {
   const { project, node, dialers } = subject;
   for (const dialer of dialers.filter(({ site }) => site.module === strategy && node.distribution.value !== 'none')) {
     const { site } = dialer;
     const option = site.options[key];
     if (!option && (site.isOpen || !site.topology?.config) && project.code.mentions(key)) continue;
-    const isUnquoted = isBefore(project, postgresChannel.package, quotedSince) && !isUnreleased(project, postgresChannel.package);
+    const isUnquoted =
+      isDependencyOlderThan(project, postgresChannel.package, quotedSince) && !isUnreleased(project, postgresChannel.package);
     // Without a lock file, `~> 0.1` could also resolve to a version that quotes the channel.
     const isLocked = project.dependencies.get(postgresChannel.package)?.locked !== undefined;
     const channel = option ? literalOf(dialer.option(key) ?? []) : literalOf(node.cookieText)?.replace(/\W/g, '_');
@@ -27,11 +28,11 @@ export function* testChannel(subject: Subject): Iterable<Problem | Doubt> {
         message: `Invalid PostgreSQL channel: ${what} is ${isLong ? `longer than ${limit} bytes` : 'not a lower-case identifier'}, so no node finds another. Set \`${key}: "cluster"\`.`,
         place: placeOf(option ?? site),
         others: option
-          ? related(
+          ? relatedLocation(
               site,
               isLong ? 'This strategy listens on the channel.' : `Before ${quotedSince} this strategy does not quote the channel.`,
             )
-          : related(node.cookie.place, 'The cookie is set here.'),
+          : relatedLocation(node.cookie.place, 'The cookie is set here.'),
       };
     } else if (!option && channel === undefined && (isUnquoted || node.cookie.value !== 'build')) {
       const form = isUnquoted
@@ -41,7 +42,7 @@ export function* testChannel(subject: Subject): Iterable<Problem | Doubt> {
         id: 'channel-from-cookie',
         message: `Without \`${key}\` the cookie is the PostgreSQL channel. It may have at most ${limit} bytes${form}. Otherwise no node finds another.`,
         place: placeOf(site),
-        confirm: { command: rpcOn(node, 'Node.list()'), expect: 'It lists the other nodes.' },
+        confirm: { command: rpcCommandFor(node, 'Node.list()'), expect: 'It lists the other nodes.' },
       };
     }
   }

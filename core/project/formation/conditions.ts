@@ -1,15 +1,15 @@
 /** The condition under which the code reaches a piece of discovery configuration, for display. */
 
-import { byUse, waysTo } from '../../analysis/solver/ways';
-import { isBeside } from '../../analysis/sources/file-role';
+import { callPathsTo, sameFileUses } from '../../analysis/solver/call-paths';
+import { isTestOrScript } from '../../analysis/sources/file-role';
 import { definitionsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf as literalOf, type UnknownValue, variableReadBy } from '../../analysis/values/evaluation/value';
-import { collect, type FileFacts, functionClauseOf, stepsUpFrom, textOf } from '../../elixir/facts';
+import { ancestorPairsOf, collect, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAlias, isVariable, tupleItems } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
 import { code } from '../../text/markdown';
-import { bitOf, environmentsAt } from '../environment';
+import { environmentBit, environmentsAt } from '../environment';
 
 export interface Condition {
   /** A clause, such as "it runs only if `enabled?` holds". */
@@ -28,29 +28,29 @@ const maxUses = 20;
  * conditions that only check that the variable `given` is non-empty.
  */
 export function conditionOf(file: FileFacts, e: Expr, given?: Expr): Condition | undefined {
-  const callers = (site: Expr) => [byUse(file).callers(site)].find((uses) => uses.length <= maxUses) ?? [];
-  const ways = [...waysTo([e], { callers, stopAt: (use) => conditionAround(file, use, given) && true, limits: { hops: 3 } })];
+  const callers = (site: Expr) => [sameFileUses(file).callers(site)].find((uses) => uses.length <= maxUses) ?? [];
+  const ways = [...callPathsTo([e], { callers, stopAt: (use) => conditionAround(file, use, given) && true, limits: { hops: 3 } })];
   const [first, ...others] = ways.flatMap(({ site, end }) => (end ? [conditionAround(file, site, given)] : []));
   // Uses in different branches may cover every case.
   return others.every((each) => each?.text === first?.text) ? first : undefined;
 }
 
 function conditionAround(file: FileFacts, e: Expr, given?: Expr): Condition | undefined {
-  for (const [parent, child] of stepsUpFrom(file, e)) {
-    const found = environmentsAt(file, child) === environmentsAt(file, parent) ? branchOf(file, parent, child) : undefined;
-    if (found && !(given && asksOnlyFor(file, given, parent, child))) return found;
+  for (const [parent, child] of ancestorPairsOf(file, e)) {
+    const found = environmentsAt(file, child) === environmentsAt(file, parent) ? describeBranch(file, parent, child) : undefined;
+    if (found && !(given && isPresenceCheck(file, given, parent, child))) return found;
   }
   const def = functionClauseOf(file, e)?.def;
   return def && def.clauses.length > 1 ? { text: `it runs only in one clause of ${code(def.name)}` } : undefined;
 }
 
 /** Whether the branch only checks that the setting held in the variable `given` is configured. */
-function asksOnlyFor(file: FileFacts, given: Expr, parent: Expr, child: Expr): boolean {
+function isPresenceCheck(file: FileFacts, given: Expr, parent: Expr, child: Expr): boolean {
   const value = evaluate(file, parent.kind === 'case' ? parent.subject : given);
   if (given.kind !== 'variable' || value.kind !== 'unknown' || value.source?.kind !== 'configuration') return false;
-  if (parent.kind === 'if') return truthFor(given.name, parent.condition) === (child === parent.consequent);
-  if (parent.kind === 'binary') return truthFor(given.name, parent.left) === true;
-  if (parent.kind !== 'case' || child.kind !== 'clause' || (child.guard && !truthFor(given.name, child.guard))) return false;
+  if (parent.kind === 'if') return truthWhenPresent(given.name, parent.condition) === (child === parent.consequent);
+  if (parent.kind === 'binary') return truthWhenPresent(given.name, parent.left) === true;
+  if (parent.kind !== 'case' || child.kind !== 'clause' || (child.guard && !truthWhenPresent(given.name, child.guard))) return false;
   const [pattern] = child.patterns;
   return (
     pattern?.kind === 'variable' &&
@@ -59,13 +59,13 @@ function asksOnlyFor(file: FileFacts, given: Expr, parent: Expr, child: Expr): b
   );
 }
 
-function branchOf(file: FileFacts, parent: Expr, child: Expr): Condition | undefined {
+function describeBranch(file: FileFacts, parent: Expr, child: Expr): Condition | undefined {
   const shown = ({ range }: Expr): string => {
     const source = textOf(file, range).replace(/\s+/g, ' ');
     return code(source.length > 100 ? `${source.slice(0, 100)}…` : source);
   };
   const only = (text: string, subject?: Expr, isCompared = false): Condition => {
-    const variable = subject && variableIn(file, subject);
+    const variable = subject && envVariableIn(file, subject);
     const isOpen = /strategy: (?!:|[A-Z][\w.]{0,200}[,\s\]])/.test(textOf(file, parent.range));
     return {
       text: `it runs only if ${text}${isOpen ? ', and another branch chooses the strategy at run time' : ''}`,
@@ -105,39 +105,39 @@ function dropsOnlyNil({ name, args: [, test] }: Call): boolean {
   const clause = test.clauses.find(({ patterns: [pattern] }) => !pattern || !isPlaceholder(pattern));
   const [parameter] = clause?.patterns ?? [];
   if (!clause || clause.guard || (parameter && parameter.kind !== 'variable')) return false;
-  return truthFor(parameter?.name ?? '&1', clause.body) === keeps;
+  return truthWhenPresent(parameter?.name ?? '&1', clause.body) === keeps;
 }
 
 /** Whether the expression is a placeholder for an omitted child: `nil`, `false`, another atom or `[]`. */
 const isPlaceholder = (e: Expr): boolean => e.kind === 'atom' || (e.kind === 'list' && e.items.length === 0);
 
-const testsOfPresence = new Map(Object.entries({ is_nil: false, 'empty?': false, 'any?': true, is_list: true, length: true }));
+const resultsWhenPresent = new Map(Object.entries({ is_nil: false, 'empty?': false, 'any?': true, is_list: true, length: true }));
 
 /** Evaluates a condition, assuming that the variable is not a placeholder. Returns undefined if that does not decide it. */
-function truthFor(variable: string, e: Expr): boolean | undefined {
+function truthWhenPresent(variable: string, e: Expr): boolean | undefined {
   const isItem = (each: Expr | undefined): boolean => isVariable(each, variable);
   const [only, other] = e.kind === 'block' ? e.body : [];
-  if (only && !other) return truthFor(variable, only);
+  if (only && !other) return truthWhenPresent(variable, only);
   if (e.kind === 'atom') return !/^(?:nil|false)$/.test(e.value);
   if (e.kind === 'call' && e.module === 'Code') return isAlias(e.args[0], supervisor) || undefined;
-  if (e.kind === 'call') return e.args.length === 1 && isItem(e.args[0]) ? testsOfPresence.get(e.name) : undefined;
+  if (e.kind === 'call') return e.args.length === 1 && isItem(e.args[0]) ? resultsWhenPresent.get(e.name) : undefined;
   if (e.kind === 'unary' && /^(?:!|not)$/.test(e.operator)) {
-    const inner = truthFor(variable, e.operand);
+    const inner = truthWhenPresent(variable, e.operand);
     return inner === undefined ? undefined : !inner;
   }
   if (e.kind !== 'binary') return isItem(e) || undefined;
   if (/^(?:&&|and|\|\||or)$/.test(e.operator)) {
-    const left = truthFor(variable, e.left);
-    return left === truthFor(variable, e.right) ? left : undefined;
+    const left = truthWhenPresent(variable, e.left);
+    return left === truthWhenPresent(variable, e.right) ? left : undefined;
   }
-  if (e.operator === '>' && e.right.kind === 'integer' && e.right.value === 0) return truthFor(variable, e.left);
+  if (e.operator === '>' && e.right.kind === 'integer' && e.right.value === 0) return truthWhenPresent(variable, e.left);
   const compared = isItem(e.left) ? e.right : isItem(e.right) ? e.left : undefined;
   if (/^[!=]==?$/.test(e.operator)) return compared && isPlaceholder(compared) ? e.operator.startsWith('!') : undefined;
   const isAmongPlaceholders = /^(?:not )?in$/.test(e.operator) && compared?.kind === 'list' && compared.items.every(isPlaceholder);
   return isAmongPlaceholders ? e.operator !== 'in' : undefined;
 }
 
-function variableIn(file: FileFacts, subject: Expr): { readonly name: string; readonly fallback?: string } | undefined {
+function envVariableIn(file: FileFacts, subject: Expr): { readonly name: string; readonly fallback?: string } | undefined {
   const parts = [subject, ...definitionsOf(file, subject)].flatMap((e) => [e, ...descendants(e)]);
   const values = parts.map((e) => evaluate(file, e)).filter((each): each is UnknownValue => variableReadBy(each) !== undefined);
   const value = values.find(({ fallback }) => fallback) ?? values[0];
@@ -149,8 +149,8 @@ function variableIn(file: FileFacts, subject: Expr): { readonly name: string; re
 export const startConditionsIn = (file: FileFacts): readonly { readonly condition?: Condition }[] =>
   collect(file.exprs, (e) => {
     const [module, argument] = tupleItems(e);
-    if (!isAlias(module, supervisor) || isBeside(file.path)) return [];
-    if (!(environmentsAt(file, e) & bitOf('prod'))) return [];
+    if (!isAlias(module, supervisor) || isTestOrScript(file.path)) return [];
+    if (!(environmentsAt(file, e) & environmentBit('prod'))) return [];
     const first = argument?.kind === 'list' ? argument.items[0] : undefined;
     const isFiltered = (first ? [first, ...definitionsOf(file, first)] : []).some(
       (each) => each.kind === 'call' && /^(?:filter|reject|take|drop)$/.test(each.name) && !dropsOnlyNil(each),

@@ -1,5 +1,5 @@
 /** Maps each cluster formation problem to the id of the rule that reports it. */
-export const rules = {
+export const ruleIdByProblem = {
   'short-names': 'release-with-short-names',
   'distribution-off': 'release-with-short-names',
   'rel-not-copied': 'release-with-short-names',

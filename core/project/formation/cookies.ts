@@ -1,8 +1,8 @@
-import { holesIn, literalOf } from '../platforms/values';
+import { literalOf, unknownPartsIn } from '../platforms/values';
 import { hostKindOf } from './node';
-import { type Doubt, isOn, type Problem, placeOf, related, rpcOn, type Subject } from './problem';
+import { type CheckContext, isDiscoveryEnabled, type ManualCheck, type Problem, placeOf, relatedLocation, rpcCommandFor } from './problem';
 
-export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
+export function* checkCookies(subject: CheckContext): Iterable<Problem | ManualCheck> {
   const { node, peers, dialers } = subject;
   const { cookie, cookieText, distribution, name } = node;
   if (distribution.value === 'none') return;
@@ -18,14 +18,14 @@ export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
     };
     return;
   }
-  const active = dialers.find(isOn);
-  if (place && active && holesIn(cookieText).some((hole) => hole.isRandom)) {
+  const active = dialers.find(isDiscoveryEnabled);
+  if (place && active && unknownPartsIn(cookieText).some((hole) => hole.isRandom)) {
     yield {
       id: 'cookies-differ',
       message:
         'Cookie mismatch: each node generates a random cookie when it starts, so the nodes reject each other. Give all of them one from a secret.',
       place,
-      others: related(active.site, 'The nodes connect to each other.'),
+      others: relatedLocation(active.site, 'The nodes connect to each other.'),
     };
   }
   const [first] = peers;
@@ -47,11 +47,11 @@ export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
       message:
         'Cookie mismatch: two nodes of one cluster have different cookies, so they reject each other. Give both the same one from a secret.',
       place,
-      others: related(first?.cookie.place, 'The other cookie is set here.'),
+      others: relatedLocation(first?.cookie.place, 'The other cookie is set here.'),
     };
   }
   const isReachable = distribution.value === 'long' && node.dialers.length === 0 && hostKindOf(name.value?.host ?? []) !== 'loopback';
-  const meant = dialers.find((each) => each.site.topology || isOn(each));
+  const meant = dialers.find((each) => each.site.topology || isDiscoveryEnabled(each));
   const where = node.container?.place ?? meant?.site ?? distribution.place;
   if (!where || !(isReachable || meant) || (cookie.value !== undefined && cookie.value !== 'build')) return;
   // Only `mix release` generates a cookie for each build.
@@ -65,7 +65,7 @@ export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
         : `Did not find \`RELEASE_COOKIE\`. Without it ${consequence}. Set it from a secret.`,
     place: placeOf(cookie.place ?? where),
     confirm: {
-      command: rpcOn(node, ':erlang.phash2(Node.get_cookie())'),
+      command: rpcCommandFor(node, ':erlang.phash2(Node.get_cookie())'),
       expect: 'It prints the same hash on every node, before and after a deploy.',
     },
   };

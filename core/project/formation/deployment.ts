@@ -1,11 +1,11 @@
 /** Converts an analysed node to the serialisable `Deployment` of the formation model. */
 import { code } from '../../text/markdown';
 import type { Place } from '../../text/positions';
-import { holesIn, show, type Text } from '../platforms/values';
+import { displayText, type SymbolicText, unknownPartsIn } from '../platforms/values';
 import type { Container } from '../platforms/workload';
 import type { Deployment, Discovery, Fact, Location, NodeName } from './model';
-import { prunes } from './network';
-import { type Dialer, hostKindOf, type Name, type Node, type Setting, unknownOf } from './node';
+import { disconnectsUnlistedNodes } from './network';
+import { type DiscoveryDialer, hostKindOf, type Name, type Node, type Setting, unknownSetting } from './node';
 import { isOneOff } from './problem';
 
 export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place: Place) => Location): Deployment {
@@ -42,7 +42,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
     return place ? { kind: 'known', value, origin, place } : { kind: 'default', value, origin };
   }
 
-  function discoveryOf(dialer: Dialer): Discovery {
+  function discoveryOf(dialer: DiscoveryDialer): Discovery {
     const { site, finder, query } = dialer;
     const place = site.options[finder.query ?? ''] ?? site;
     return {
@@ -53,20 +53,21 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
       enabled: fact<boolean>(dialer.enabled.value && dialer.condition ? { reason: dialer.condition, place: site } : dialer.enabled),
       ...(finder.query && {
         query: fact<string>(
-          query && isTelling(query)
-            ? { value: show(query), origin: `\`${finder.query}\``, place }
-            : (missing(site, finder.query) ?? unknownOf(query ?? [], place)),
+          query && isPartlyKnown(query)
+            ? { value: displayText(query), origin: `\`${finder.query}\``, place }
+            : (missingOptionResult(site, finder.query) ?? unknownSetting(query ?? [], place)),
         ),
       }),
-      dials: fact(dialledBy(node, dialer)),
+      dials: fact(targetNodeName(node, dialer)),
       ...(site.hosts && { hosts: site.hosts.nodes }),
-      prunes: prunes(dialer),
+      prunes: disconnectsUnlistedNodes(dialer),
     };
   }
 
   const { container, release, name, environment } = node;
   const isFallback =
-    !node.isNameCertain && holesIn(node.start.lookUp('RELEASE_NODE')).some((hole) => hole.variable === 'RELEASE_NODE' && hole.fallback);
+    !node.isNameCertain &&
+    unknownPartsIn(node.start.lookUp('RELEASE_NODE')).some((hole) => hole.variable === 'RELEASE_NODE' && hole.fallback);
   const nodeName: Setting<NodeName> = name.value
     ? {
         ...name,
@@ -75,7 +76,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
       }
     : name;
   const hasTwin = nodes.some((other) => other !== node && other.environment === environment && other.release === release);
-  const { min = 0, max, ...replicas } = servicesLike(node, nodes) ?? container?.replicas ?? {};
+  const { min = 0, max, ...replicas } = composeReplicasOf(node, nodes) ?? container?.replicas ?? {};
   return {
     environment:
       hasTwin && container ? `${environment} (${container.names[0]?.replace(/\uE000+/g, '…') || container.platform})` : environment,
@@ -107,7 +108,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
 /**
  * Counts the services of a Compose file that run the same image as replicas, except one-off commands. Returns undefined for fewer than two.
  */
-function servicesLike(node: Node, nodes: readonly Node[]): Container['replicas'] {
+function composeReplicasOf(node: Node, nodes: readonly Node[]): Container['replicas'] {
   const keyOf = ({ container: each, release, distribution }: Node): string | undefined => {
     if (each?.platform !== 'compose' || isOneOff(each) || distribution.value === 'none') return undefined;
     return `${each.place.path} ${release?.name} ${each.dockerfile ?? each.image}`;
@@ -125,20 +126,25 @@ function servicesLike(node: Node, nodes: readonly Node[]): Container['replicas']
 }
 
 /** Whether the text has a literal part or a usable fallback, and so is worth displaying. */
-const isTelling = (text: Text): boolean =>
-  text.some((part) => typeof part === 'string' && part !== '') || holesIn(text).some((hole) => hole.fallback && !hole.unread);
+const isPartlyKnown = (text: SymbolicText): boolean =>
+  text.some((part) => typeof part === 'string' && part !== '') || unknownPartsIn(text).some((hole) => hole.fallback && !hole.unread);
 
 function nodeNameOf({ base, host }: Name): NodeName {
-  return { text: `${show(base)}@${show(host)}`, basename: show(base), host: show(host), hostKind: hostKindOf(host) };
+  return {
+    text: `${displayText(base)}@${displayText(host)}`,
+    basename: displayText(base),
+    host: displayText(host),
+    hostKind: hostKindOf(host),
+  };
 }
 
 /** Returns a "did not find the option" result, or undefined if the option is present or might be. */
-const missing = (site: Dialer['site'], option: string | undefined): Setting<never> | undefined =>
+const missingOptionResult = (site: DiscoveryDialer['site'], option: string | undefined): Setting<never> | undefined =>
   option === undefined || site.isOpen || site.options[option]
     ? undefined
     : { reason: `did not find the option ${code(option)}`, place: site };
 
-function dialledBy(node: Node, { site, finder, basename, host }: Dialer): Setting<NodeName> {
+function targetNodeName(node: Node, { site, finder, basename, host }: DiscoveryDialer): Setting<NodeName> {
   const [first] = site.hosts?.nodes ?? [];
   if (first !== undefined) {
     const [base = '', rest = ''] = first.split('@');
@@ -154,8 +160,8 @@ function dialledBy(node: Node, { site, finder, basename, host }: Dialer): Settin
     };
   const base = basename ?? (finder.basename ? undefined : node.name.value?.base);
   const place = site.options[finder.basename ?? ''] ?? site;
-  if (!base || !(isTelling(base) || holesIn(base).every((hole) => hole.variable)))
-    return missing(site, finder.basename) ?? unknownOf(base ?? [], place);
+  if (!base || !(isPartlyKnown(base) || unknownPartsIn(base).every((hole) => hole.variable)))
+    return missingOptionResult(site, finder.basename) ?? unknownSetting(base ?? [], place);
   return {
     value: nodeNameOf({ base, host: [host] }),
     origin: finder.basename ? `\`${finder.basename}\`` : 'the basename of its own node',

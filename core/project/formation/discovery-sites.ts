@@ -1,7 +1,7 @@
 /** Finds the places in the project's code that configure node discovery. */
 
 import { roleOf } from '../../analysis/sources/file-role';
-import { ingredientsOf } from '../../analysis/values/data-flow';
+import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn as writtenOptionsIn } from '../../analysis/values/evaluation/evaluate';
 import { entriesOf, isNil, optionsOf, textOf, type Value, variableReadBy } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf, textOf as sourceOf } from '../../elixir/facts';
@@ -14,20 +14,20 @@ import { isUnconditional } from '../config';
 import { runsInProduction } from '../environment';
 import type { ConfigEntry } from '../project';
 import { startsIn } from '../sites';
-import { hostsOf, isOfLibcluster, isSwitchedOn, topologiesIn } from '../topologies';
+import { hostsOf, isGatedByEnvVariable, isInLibclusterConfig, topologiesIn } from '../topologies';
 import { type Condition, conditionOf } from './conditions';
 
 /** A value as a concatenation of literal text, environment variables and application settings. `{}` is an unknown piece. */
-export type Written = readonly (string | Reference)[];
+export type SymbolicValue = readonly (string | Reference)[];
 
 export interface Reference {
   readonly variable?: string;
   readonly setting?: readonly [app: string, key: string];
-  readonly fallback?: Written;
+  readonly fallback?: SymbolicValue;
 }
 
 export interface Option extends Place {
-  readonly value: Written;
+  readonly value: SymbolicValue;
 }
 
 export interface DiscoverySite extends Place {
@@ -51,16 +51,16 @@ export interface DiscoverySite extends Place {
   readonly topology?: { readonly name: string; readonly isOfLibcluster: boolean; readonly disconnects: boolean; readonly config?: Range };
 }
 
-export const siteWords = /topolog|Cluster|[Ll]ibcluster|FlyBackend/;
+export const discoverySitePattern = /topolog|Cluster|[Ll]ibcluster|FlyBackend/;
 
-export function writtenOf(value: Value, depth = 0): Written {
+export function symbolicValueOf(value: Value, depth = 0): SymbolicValue {
   if (depth > 8) return [{}];
-  if (value.kind === 'text') return value.parts.flatMap((part) => (typeof part === 'string' ? [part] : writtenOf(part, depth + 1)));
+  if (value.kind === 'text') return value.parts.flatMap((part) => (typeof part === 'string' ? [part] : symbolicValueOf(part, depth + 1)));
   if (isNil(value) || (value.kind === 'atom' && value.value === 'ignore')) return [];
-  if (value.kind === 'list' && !value.open && value.items.length === 1 && value.items[0]) return writtenOf(value.items[0], depth + 1);
+  if (value.kind === 'list' && !value.open && value.items.length === 1 && value.items[0]) return symbolicValueOf(value.items[0], depth + 1);
   if (value.kind !== 'unknown' || !value.source) return [textOf(value) ?? {}];
   const { source, fallback } = value;
-  const otherwise = fallback && { fallback: writtenOf(fallback, depth + 1) };
+  const otherwise = fallback && { fallback: symbolicValueOf(fallback, depth + 1) };
   if (source.kind === 'variable') return [{ variable: source.name, ...otherwise }];
   return [source.kind === 'configuration' ? { setting: [source.app, source.key], ...otherwise } : 'prod'];
 }
@@ -69,7 +69,7 @@ function optionsIn(file: FileFacts, list: Expr | undefined): Pick<DiscoverySite,
   const value = list && evaluate(file, list);
   const entries = value && entriesOf(value);
   const options = (entries ?? []).map(({ name, value: given, expr }): [string, Option] => {
-    return [name, { path: file.path, range: expr.range, value: writtenOf(given) }];
+    return [name, { path: file.path, range: expr.range, value: symbolicValueOf(given) }];
   });
   return {
     options: Object.fromEntries(options.reverse()),
@@ -108,13 +108,15 @@ export function withMergedOptions(site: DiscoverySite, config: readonly ConfigEn
   if (name === undefined || later.length === own.length || later.some(({ keys }) => keys[2] === 'strategy')) return site;
   const merged = later.flatMap((entry): [string, Option][] => {
     const [{ path, range, evaluated }, [, , part, key, deeper]] = [entry, entry.keys];
-    return part === 'config' && key && !deeper ? [[key, { path, range, value: isUnconditional(entry) ? writtenOf(evaluated) : [{}] }]] : [];
+    return part === 'config' && key && !deeper
+      ? [[key, { path, range, value: isUnconditional(entry) ? symbolicValueOf(evaluated) : [{}] }]]
+      : [];
   });
   return { ...site, options: { ...site.options, ...Object.fromEntries(merged) } };
 }
 
-function variableBehind(file: FileFacts, hosts: Expr | undefined): Pick<DiscoverySite, 'hostsVariable'> {
-  const [read, other] = (hosts ? ingredientsOf(file, hosts) : []).filter((e) => e.kind === 'call' && e.module === 'System');
+function hostsVariableOf(file: FileFacts, hosts: Expr | undefined): Pick<DiscoverySite, 'hostsVariable'> {
+  const [read, other] = (hosts ? dependenciesInFileOf(file, hosts) : []).filter((e) => e.kind === 'call' && e.module === 'System');
   const hostsVariable = read && !other ? variableReadBy(evaluate(file, read)) : undefined;
   return hostsVariable === undefined ? {} : { hostsVariable };
 }
@@ -130,16 +132,16 @@ function topologySites(file: FileFacts): readonly DiscoverySite[] {
       range: strategy.value.range,
       module: strategyName,
       ...given,
-      isSwitched: isSwitchedOn(file, topology),
+      isSwitched: isGatedByEnvVariable(file, topology),
       ...conditionAt(file, topology.options),
       ...(isConditional(file, topology.options) && { isConditional: true }),
       isCustom:
         given.options.resolver !== undefined ||
         (connect !== undefined && !/connect_node|Node, :connect/.test(sourceOf(file, connect.range))),
-      ...(hosts ? { hosts } : variableBehind(file, config && writtenOptionsIn(file, config.value).get('hosts'))),
+      ...(hosts ? { hosts } : hostsVariableOf(file, config && writtenOptionsIn(file, config.value).get('hosts'))),
       topology: {
         name: topology.name,
-        isOfLibcluster: isOfLibcluster(file, topology),
+        isOfLibcluster: isInLibclusterConfig(file, topology),
         disconnects: !disconnect,
         ...(config && { config: config.value.range }),
       },
@@ -157,20 +159,21 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
     const first = given?.kind === 'list' && given.items.length > 1 ? given.items[0] : given;
     // `{basename, query}` is for the nodes of another application.
     const [basename, name] = first?.kind === 'tuple' ? first.items : [undefined, first];
-    const written = name ? writtenOf(name) : [{}];
+    const written = name ? symbolicValueOf(name) : [{}];
     const isUnknown = (part: string | Reference): boolean => typeof part !== 'string' && !part.variable && !part.setting;
     // Phoenix generates the `:dns_cluster_query` setting. Projects often read it through their own helpers, so match it by name.
     const isPhoenix = written.some(isUnknown) && /dns_cluster_query/i.test(sourceOf(file, start.options.range));
-    const value: Written = isPhoenix ? [{ setting: ['', 'dns_cluster_query'] }] : written;
+    const value: SymbolicValue = isPhoenix ? [{ setting: ['', 'dns_cluster_query'] }] : written;
     return {
       path: file.path,
       range: start.at,
       module: start.module,
       ...conditionAt(file, start.whole),
-      options: query ? { query: { ...query, value }, ...(basename && { basename: { ...query, value: writtenOf(basename) } }) } : {},
+      options: query ? { query: { ...query, value }, ...(basename && { basename: { ...query, value: symbolicValueOf(basename) } }) } : {},
       ...(first !== given && { hasMoreQueries: true }),
       isOpen,
-      isSwitched: !isPhoenix && isSwitchedOn(file, start) && !written.some((part) => typeof part !== 'string' && !part.fallback?.length),
+      isSwitched:
+        !isPhoenix && isGatedByEnvVariable(file, start) && !written.some((part) => typeof part !== 'string' && !part.fallback?.length),
       isCustom: options.resolver !== undefined || start.module !== dnsCluster,
     };
   });
@@ -191,7 +194,7 @@ function flameSites(file: FileFacts): readonly DiscoverySite[] {
       module: e.name,
       options: {},
       isOpen: false,
-      isSwitched: isSwitchedOn(file, { options: e }),
+      isSwitched: isGatedByEnvVariable(file, { options: e }),
       ...conditionAt(file, e),
       isCustom: false,
     };

@@ -1,39 +1,56 @@
 /** Analyses cluster formation: how the project's nodes are named, discover each other and connect. */
 
 import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
-import { apart } from '../../elixir/step-budget';
+import { withSeparateBudget } from '../../elixir/step-budget';
 import { flame } from '../../libraries/discovery';
 import { supervisor } from '../../libraries/libcluster';
 import { lineAt, lineStarts, type Place } from '../../text/positions';
-import { runsAlone } from '../evidence';
+import { runsSingleInstance } from '../evidence';
 import { isElixir, isManifest } from '../manifests';
-import { leftOutOf } from '../platforms/left-out';
+import { skippedDeploymentFiles } from '../platforms/left-out';
 import type { ProjectFacts } from '../project';
-import { isStrategyReplaced, isUnreadAt } from '../topologies';
-import { testChannel } from './channel';
+import { isStrategyReplaced, isTopologyFileUnused } from '../topologies';
+import { checkPostgresChannel } from './channel';
 import { startConditionsIn } from './conditions';
-import { rules } from './contradictions';
-import { testCookies } from './cookies';
+import { ruleIdByProblem } from './contradictions';
+import { checkCookies } from './cookies';
 import { deploymentOf } from './deployment';
-import { type DiscoverySite, discoverySitesIn, siteWords, withMergedOptions } from './discovery-sites';
-import { testKubernetes } from './kubernetes-discovery';
+import { type DiscoverySite, discoverySitePattern, discoverySitesIn, withMergedOptions } from './discovery-sites';
+import { checkKubernetesDiscovery } from './kubernetes-discovery';
 import { launchesOf } from './launch';
 import type { Formation, Location } from './model';
-import { testNames } from './names';
-import { testNetwork } from './network';
-import { type Dialer, type Node, nodeOf } from './node';
-import { type Doubt, onNode, type Problem, placeOf, related, rpcOn, type Subject, type Test } from './problem';
-import { testRaftMembers } from './raft-members';
+import { checkNodeNames } from './names';
+import { checkNetwork } from './network';
+import { type DiscoveryDialer, type Node, nodeOf } from './node';
+import {
+  type CheckContext,
+  commandOnNode,
+  type FormationChecker,
+  type ManualCheck,
+  type Problem,
+  placeOf,
+  relatedLocation,
+  rpcCommandFor,
+} from './problem';
+import { checkRaftMembers } from './raft-members';
 
-const tests: readonly Test[] = [testNames, testNetwork, testCookies, testKubernetes, testChannel, testEnabled, testRaftMembers];
+const formationChecks: readonly FormationChecker[] = [
+  checkNodeNames,
+  checkNetwork,
+  checkCookies,
+  checkKubernetesDiscovery,
+  checkPostgresChannel,
+  checkDiscoveryEnabled,
+  checkRaftMembers,
+];
 
 /** A problem or manual check, with the nodes that it applies to. */
-export type Found<Item> = Item & { readonly nodes: readonly [Node, ...Node[]] };
+export type WithAffectedNodes<Item> = Item & { readonly nodes: readonly [Node, ...Node[]] };
 
 interface Analysis {
   readonly nodes: readonly Node[];
-  readonly problems: readonly Found<Problem>[];
-  readonly doubts: readonly Found<Doubt>[];
+  readonly problems: readonly WithAffectedNodes<Problem>[];
+  readonly doubts: readonly WithAffectedNodes<ManualCheck>[];
 }
 
 export const formationOf = onceFor((project: ProjectFacts): Formation => {
@@ -48,7 +65,7 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
   const cited = new Set(
     nodes.flatMap(({ mixStart, distribution, name }) => [mixStart, distribution.place, name.place].map((place) => place?.path)),
   );
-  const leftOut = leftOutOf(
+  const leftOut = skippedDeploymentFiles(
     project.deploymentFiles,
     [...nodes, ...samples].flatMap(({ container }) => container ?? []),
   ).filter(({ path }) => !cited.has(path));
@@ -57,7 +74,7 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
     ...(samples.length > 0 && { samples: samples.map((node) => deploymentOf(node, samples, locate)) }),
     contradictions: problems.map(({ id, message, place, others, nodes: some }) => ({
       id,
-      rule: rules[id],
+      rule: ruleIdByProblem[id],
       message,
       place: locate(place),
       others: others.map((other) => ({ ...locate(other), message: other.message })),
@@ -74,19 +91,19 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
 });
 
 /** Returns a rule's problems in `file`, or in non-Elixir files if `file` is omitted. `file` may be newer than the project's copy. */
-export function problemsOf(project: ProjectFacts, rule: string, file?: FileFacts): readonly Found<Problem>[] {
-  const { problems } = file && project.textOf(file.path) !== file.text ? analysisWith(file, project) : analysisOf(project);
-  return problems.filter(({ id, place }) => rules[id] === rule && (file ? place.path === file.path : !isElixir(place.path)));
+export function problemsOf(project: ProjectFacts, rule: string, file?: FileFacts): readonly WithAffectedNodes<Problem>[] {
+  const { problems } = file && project.textOf(file.path) !== file.text ? analyseWithEditedFile(file, project) : analysisOf(project);
+  return problems.filter(({ id, place }) => ruleIdByProblem[id] === rule && (file ? place.path === file.path : !isElixir(place.path)));
 }
 
 /** Returns the startup configuration of each release in each environment. */
 export const nodesOf = (project: ProjectFacts): readonly Node[] => analysisOf(project).nodes;
 
-const sitesOf = ({ code }: ProjectFacts): readonly DiscoverySite[] => code.gather([siteWords], discoverySitesIn);
+const sitesOf = ({ code }: ProjectFacts): readonly DiscoverySite[] => code.gather([discoverySitePattern], discoverySitesIn);
 
-const analysisOf = onceFor((project: ProjectFacts): Analysis => apart(() => analyse(project, sitesOf(project))));
+const analysisOf = onceFor((project: ProjectFacts): Analysis => withSeparateBudget(() => analyse(project, sitesOf(project))));
 
-const analysisWith = (file: FileFacts, project: ProjectFacts): Analysis =>
+const analyseWithEditedFile = (file: FileFacts, project: ProjectFacts): Analysis =>
   analyse(project, [...sitesOf(project).filter(({ path }) => path !== file.path), ...discoverySitesIn(file)]);
 
 export const launchesIn = onceFor((project: ProjectFacts) => launchesOf(project));
@@ -94,7 +111,7 @@ export const launchesIn = onceFor((project: ProjectFacts) => launchesOf(project)
 const sampleLimit = 4;
 
 const samplesOf = (project: ProjectFacts): readonly Node[] =>
-  apart(() => {
+  withSeparateBudget(() => {
     const sites = runningSites(project, sitesOf(project));
     return launchesOf(project, true)
       .slice(0, sampleLimit)
@@ -107,7 +124,9 @@ function runningSites(project: ProjectFacts, all: readonly DiscoverySite[]): rea
   const condition = starts.every((start) => start.condition) ? starts[0]?.condition : undefined;
   const sites = all.filter(({ path, range, topology, module }) => {
     if (module === flame.flyBackend) return project.code.filesWith([flame.pool]).length > 0;
-    return !topology || !(isUnreadAt(path, topology.isOfLibcluster, project) || isStrategyReplaced(project.config, { path, range }));
+    return (
+      !topology || !(isTopologyFileUnused(path, topology.isOfLibcluster, project) || isStrategyReplaced(project.config, { path, range }))
+    );
   });
   return sites.map((site) => (site.topology ? { ...(condition && { condition }), ...withMergedOptions(site, project.config) } : site));
 }
@@ -116,12 +135,12 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
   const sites = runningSites(project, all);
   const nodes = launchesIn(project).map((launch) => nodeOf(project, launch, sites));
   const groups = groupBy(nodes, ({ environment, container }) => `${environment} ${container?.platform}`);
-  const found = new Map<string, Found<Problem | Doubt>>();
+  const found = new Map<string, WithAffectedNodes<Problem | ManualCheck>>();
   const isStarted = sites.some(({ topology }) => topology) && startsCluster(project);
   for (const peers of groups.values()) {
     for (const node of peers) {
-      const configured = node.dialers.filter((dialer) => runsOn(project, node, nodes, dialer));
-      const subject: Subject = {
+      const configured = node.dialers.filter((dialer) => discoveryAppliesTo(project, node, nodes, dialer));
+      const subject: CheckContext = {
         project,
         node,
         peers,
@@ -130,15 +149,15 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
           ({ site, finder }) => (isStarted || !site.topology) && !(finder.isForKubernetes && node.container?.platform === 'compose'),
         ),
       };
-      for (const each of tests.flatMap((test) => [...test(subject)])) {
-        const item = 'others' in each ? anchored(each, subject) : each;
+      for (const each of formationChecks.flatMap((test) => [...test(subject)])) {
+        const item = 'others' in each ? moveToReportableFile(each, subject) : each;
         const key = 'confirm' in item ? item.message : `${item.id} ${item.place.path} ${item.place.range.start}`;
         const before = found.get(key);
         const first = before ?? { ...item, nodes: [node] as const };
         found.set(key, {
           ...first,
           nodes: first.nodes.includes(node) ? first.nodes : [...first.nodes, node],
-          ...('others' in first && 'others' in item && joinedFix(first, item)),
+          ...('others' in first && 'others' in item && mergeFixes(first, item)),
         });
       }
     }
@@ -148,7 +167,7 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
 }
 
 /** Merges the fixes of a problem that affects several nodes, so that a file they share is edited only once. */
-function joinedFix({ fix }: Problem, other: Problem): Pick<Problem, 'fix'> {
+function mergeFixes({ fix }: Problem, other: Problem): Pick<Problem, 'fix'> {
   if (!fix || !other.fix) return {};
   const added = other.fix.edits.filter(({ path }) => !fix.edits.some((edit) => edit.path === path));
   return { fix: { ...fix, edits: [...fix.edits, ...added] } };
@@ -158,8 +177,13 @@ const startsCluster = ({ children, code }: ProjectFacts): boolean =>
   children.has(supervisor) || code.mayCall(`${supervisor}.start_link`) || code.mayCall(`${supervisor}.child_spec`);
 
 /** Whether a discovery is meant for this node. */
-function runsOn(project: ProjectFacts, { container }: Node, nodes: readonly Node[], { site, finder, enabled }: Dialer): boolean {
-  if (enabled.value === false || (!site.topology && finder.mechanism === 'dns' && runsAlone(project))) return false;
+function discoveryAppliesTo(
+  project: ProjectFacts,
+  { container }: Node,
+  nodes: readonly Node[],
+  { site, finder, enabled }: DiscoveryDialer,
+): boolean {
+  if (enabled.value === false || (!site.topology && finder.mechanism === 'dns' && runsSingleInstance(project))) return false;
   if (finder.mechanism === 'runners') return container === undefined || container.platform === 'fly';
   return (
     !finder.isForKubernetes || container?.platform === 'kubernetes' || nodes.every((node) => node.container?.platform !== 'kubernetes')
@@ -167,15 +191,15 @@ function runsOn(project: ProjectFacts, { container }: Node, nodes: readonly Node
 }
 
 /** Findings can only be reported in Elixir files and manifests, so moves any other problem to the discovery configuration. */
-function anchored(problem: Problem, { node }: Subject): Problem {
+function moveToReportableFile(problem: Problem, { node }: CheckContext): Problem {
   const { path } = problem.place;
   const site = node.dialers[0]?.site;
   if (isElixir(path) || isManifest(path) || !site) return problem;
-  return { ...problem, place: placeOf(site), others: [...related(problem.place, 'It is set here.'), ...problem.others] };
+  return { ...problem, place: placeOf(site), others: [...relatedLocation(problem.place, 'It is set here.'), ...problem.others] };
 }
 
-function* testEnabled({ node, project }: Subject): Iterable<Doubt> {
-  if (runsAlone(project) || node.dialers.some(({ enabled }) => enabled.value)) return;
+function* checkDiscoveryEnabled({ node, project }: CheckContext): Iterable<ManualCheck> {
+  if (runsSingleInstance(project) || node.dialers.some(({ enabled }) => enabled.value)) return;
   // If conditions choose among several topologies, assume that one of them runs.
   if (node.dialers.filter(({ site }) => site.isConditional).length > 1) return;
   for (const { site, enabled } of node.dialers) {
@@ -189,8 +213,8 @@ function* testEnabled({ node, project }: Subject): Iterable<Doubt> {
       message: `\`${site.module}\` ${state}. If nothing else connects the nodes, each runs alone.`,
       place: placeOf(site),
       confirm: variable
-        ? { command: onNode(node, `printenv ${variable}`), expect: 'It prints the name to look up.' }
-        : { command: rpcOn(node, 'Node.list()'), expect: 'It lists the other nodes.' },
+        ? { command: commandOnNode(node, `printenv ${variable}`), expect: 'It prints the name to look up.' }
+        : { command: rpcCommandFor(node, 'Node.list()'), expect: 'It lists the other nodes.' },
     };
   }
 }

@@ -1,13 +1,13 @@
 /** Checks that RBAC roles let discovery query the Kubernetes API, and that network policies let the nodes connect. */
 
-import { at, countOf, type Data, isTemplated, itemsAt, textAt, textsAt } from '../platforms/documents';
-import { kindOfResource, nameOfResource, namespaceOf, ofKind } from '../platforms/kubernetes';
+import { countOf, type DocumentNode, isTemplated, itemsAt, nodeAtPath, textAt, textsAt } from '../platforms/documents';
+import { kindOfResource, nameOfResource, namespaceOf, resourcesOfKind } from '../platforms/kubernetes';
 import type { Pod } from '../platforms/workload';
-import { lookupMode, matches, namePlace, selectorOf } from './kubernetes-selectors';
-import type { Dialer } from './node';
-import { type Doubt, type Problem, placeOf, related, type Subject, wordOf } from './problem';
+import { lookupMode, namePlace, selectorMatches, selectorOf } from './kubernetes-selectors';
+import type { DiscoveryDialer } from './node';
+import { type CheckContext, type ManualCheck, type Problem, placeOf, relatedLocation, shellSafeLiteral } from './problem';
 
-export function* access(pod: Pod | undefined, dialer: Dialer): Iterable<Problem | Doubt> {
+export function* checkRbac(pod: Pod | undefined, dialer: DiscoveryDialer): Iterable<Problem | ManualCheck> {
   const resource = lookupMode(dialer);
   const account = textAt(pod?.spec, 'serviceAccountName') ?? textAt(pod?.spec, 'serviceAccount') ?? 'default';
   const resources = pod?.bundle.resources ?? [];
@@ -21,7 +21,7 @@ export function* access(pod: Pod | undefined, dialer: Dialer): Iterable<Problem 
     ),
   );
   const rules = roles.flatMap((role) => itemsAt(role, 'rules'));
-  const has = (rule: Data, key: string, ...values: readonly (string | undefined)[]): boolean =>
+  const has = (rule: DocumentNode, key: string, ...values: readonly (string | undefined)[]): boolean =>
     textsAt(rule, key).some((each) => each === '*' || values.includes(each));
   if (rules.some((rule) => has(rule, 'resources', resource) && has(rule, 'verbs', 'list'))) return;
   const near =
@@ -30,37 +30,43 @@ export function* access(pod: Pod | undefined, dialer: Dialer): Iterable<Problem 
   const place = placeOf(dialer.site);
   if (resource !== undefined && near && !roles.includes(undefined)) {
     const [key, missing] = has(near, 'resources', resource) ? ['verbs', 'list'] : ['resources', resource];
-    const list = at(near, key);
+    const list = nodeAtPath(near, key);
     yield {
       id: 'role-lacks-resource',
       message: `Discovery lists ${resource}, which the role of the pods does not allow, so the API returns 403 and no cluster forms. Add \`${missing}\` to its \`${key}\`.`,
       place,
-      others: related(list?.place, 'The role allows only this.'),
+      others: relatedLocation(list?.place, 'The role allows only this.'),
     };
     return;
   }
   const name = isTemplated(account) ? 'ACCOUNT' : account;
-  const namespace = wordOf([(pod && namespaceOf(pod.workload)) ?? ''], 'NAMESPACE');
+  const namespace = shellSafeLiteral([(pod && namespaceOf(pod.workload)) ?? ''], 'NAMESPACE');
   yield {
     id: 'rbac-missing',
     message: `Discovery lists ${resource ?? 'pods or endpoints'} through the Kubernetes API, and no RBAC role in the files lets ${pod ? `the service account \`${name}\`` : 'its service account'} do that. Without one the API returns 403 and no cluster forms.`,
     place,
     confirm: {
-      command: `kubectl auth can-i list ${resource ?? 'endpoints'} -n ${namespace} --as system:serviceaccount:${namespace}:${pod ? wordOf([name], 'ACCOUNT') : 'ACCOUNT'}`,
+      command: `kubectl auth can-i list ${resource ?? 'endpoints'} -n ${namespace} --as system:serviceaccount:${namespace}:${pod ? shellSafeLiteral([name], 'ACCOUNT') : 'ACCOUNT'}`,
       expect: 'It prints `yes`.',
     },
   };
 }
 
-export function* policies({ node }: Subject, pod: Pod): Iterable<Doubt> {
-  const applying = ofKind(pod.bundle, 'NetworkPolicy').filter((policy) => {
-    const selector = selectorOf(at(policy, 'spec', 'podSelector', 'matchLabels'));
-    return (selector.length === 0 || matches(selector, pod.labels) !== false) && textsAt(policy, 'spec', 'policyTypes').join() !== 'Egress';
+export function* checkNetworkPolicies({ node }: CheckContext, pod: Pod): Iterable<ManualCheck> {
+  const applying = resourcesOfKind(pod.bundle, 'NetworkPolicy').filter((policy) => {
+    const selector = selectorOf(nodeAtPath(policy, 'spec', 'podSelector', 'matchLabels'));
+    return (
+      (selector.length === 0 || selectorMatches(selector, pod.labels) !== false) &&
+      textsAt(policy, 'spec', 'policyTypes').join() !== 'Egress'
+    );
   });
   const rules = applying.flatMap((policy) => itemsAt(policy, 'spec', 'ingress'));
   const allows = (port: number | undefined): boolean =>
     rules.some((rule) => {
-      const ports = itemsAt(rule, 'ports').map((each) => [countOf(at(each, 'port')), countOf(at(each, 'endPort') ?? at(each, 'port'))]);
+      const ports = itemsAt(rule, 'ports').map((each) => [
+        countOf(nodeAtPath(each, 'port')),
+        countOf(nodeAtPath(each, 'endPort') ?? nodeAtPath(each, 'port')),
+      ]);
       return ports.length === 0 || ports.some(([from = 0, to = 0]) => port !== undefined && from <= port && port <= to);
     });
   const [epmd, ports] = [node.epmdPort.value, node.ports.value];

@@ -6,18 +6,18 @@
 import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
 import { contains } from '../../text/positions';
-import { isForTrial } from '../manifests';
+import { isDevOrSamplePath } from '../manifests';
 import { containersIn, type OwnContainer, samplesIn } from '../platforms/containers';
 import { flyVariables } from '../platforms/fly';
 import { readFlags } from '../platforms/release';
 import { commandFlags, runShell, type Shell } from '../platforms/shell';
 import { expandWord, releaseVersion, withoutEex } from '../platforms/shell-words';
-import type { Hole, Text, Unread, Variable } from '../platforms/values';
-import { holesIn, interpolate, isLoopback, literalOf, show, splitAtSign, withDefaults } from '../platforms/values';
-import { isCalled, resolvePath } from '../platforms/workload';
+import type { SymbolicText, UnknownPart, UnreadSource, Variable } from '../platforms/values';
+import { displayText, interpolate, isLoopback, literalOf, splitAtSign, unknownPartsIn, withDefaults } from '../platforms/values';
+import { containerHasName, resolvePath } from '../platforms/workload';
 import type { ProjectFacts, Release } from '../project';
 import type { TextFile } from '../text-files';
-import { plainStartIn, unnamedMixStart } from './mix-start';
+import { nonContainerStartIn, unnamedMixStart } from './mix-start';
 
 export interface Launch {
   readonly environment: string;
@@ -35,23 +35,23 @@ export interface Launch {
   /** Whether all of the container's environment variables are known from the files. */
   readonly isComplete: boolean;
   /** The variables and flags of `bin/app start`. */
-  readonly start: Command;
+  readonly start: CommandEnvironment;
   /** The variables and flags of `bin/app rpc`. */
-  readonly rpc: Command;
+  readonly rpc: CommandEnvironment;
 }
 
-export interface Command {
+export interface CommandEnvironment {
   /** Returns a variable's assignment, or undefined if no file sets it. */
   variable(name: string): Variable | undefined;
   /** Returns the value of a variable as the VM sees it, with placeholders for unknown parts. */
-  lookUp(name: string): Text;
+  lookUp(name: string): SymbolicText;
   /** A flag of the VM, such as `-proto_dist` or `-kernel net_ticktime`. */
   flag(name: string): Flag | undefined;
   /** Returns an unanalysed source that might set the flag, for when `flag` finds nothing. */
-  unreadFlag(name: string): Unread | undefined;
+  unreadFlag(name: string): UnreadSource | undefined;
   readonly argumentsFile: TextFile | undefined;
   /** A sourced script that was not analysed, and so may override any variable. */
-  readonly loaded: Unread | undefined;
+  readonly loaded: UnreadSource | undefined;
 }
 
 export interface Flag extends Variable {
@@ -62,8 +62,8 @@ export interface Flag extends Variable {
 const flagVariables = ['ERL_AFLAGS', 'ELIXIR_ERL_OPTIONS', commandFlags, 'ERL_FLAGS', 'ERL_ZFLAGS'];
 
 /** Matches variables that the OS, the platform or the release script sets, without any project file declaring them. */
-const ambient = /^(?:HOME|PATH|PWD|USER|LANG|RELEASE_(?:ROOT|PROG)|REL_VSN_DIR|(?:KUBERNETES|AWS)_\w+)$|_SERVICE_|_PORT/;
-const ofEcs = /^ECS_|^AWS_EXECUTION_ENV$/;
+const implicitVariablePattern = /^(?:HOME|PATH|PWD|USER|LANG|RELEASE_(?:ROOT|PROG)|REL_VSN_DIR|(?:KUBERNETES|AWS)_\w+)$|_SERVICE_|_PORT/;
+const ecsVariablePattern = /^ECS_|^AWS_EXECUTION_ENV$/;
 
 /** Returns a launch for each container and release. With `ofSamples`, uses the deployment files whose path marks them as examples. */
 export function launchesOf(project: ProjectFacts, ofSamples = false): readonly Launch[] {
@@ -79,7 +79,7 @@ export function launchesOf(project: ProjectFacts, ofSamples = false): readonly L
     );
     const chosen = [
       releases.filter(({ name }) => container?.command && started.includes(name)),
-      releases.filter(({ name }) => container && isCalled(container, name)),
+      releases.filter(({ name }) => container && containerHasName(container, name)),
       releases.filter(({ name }) => container && started.includes(name)),
       releases,
     ].find((some) => some.length > 0);
@@ -101,7 +101,7 @@ function imageOf(files: readonly TextFile[], container: OwnContainer | undefined
     const signsOf = (name: string) => [isShared ? `/rel/${name}/` : `${name}/`, `/rel/${name} `, `bin/${name}"`];
     return !path.startsWith('../') || names.some((name) => name !== '' && signsOf(name).some((each) => text.includes(each)));
   };
-  const own = images.filter((each) => !isForTrial(each.path) && isOwn(each)).sort((a, b) => a.path.length - b.path.length);
+  const own = images.filter((each) => !isDevOrSamplePath(each.path) && isOwn(each)).sort((a, b) => a.path.length - b.path.length);
   const building = own.filter(({ facts }) => facts.release);
   return named ?? building.find(({ path }) => /prod/i.test(path)) ?? building[0] ?? own.find(({ path }) => path === 'Dockerfile');
 }
@@ -140,7 +140,7 @@ function launchOf(
   const isCopied = !image?.facts.withoutRel || (!umbrella && /\bapps\b/.test(image.text)) || !directoryFor(release).startsWith('rel');
   const ofImage = (image?.facts.commands ?? []).map((each) => ({ ...each, place: { path: image?.path ?? '', range: each.range } }));
   const own = container?.entrypoint && { words: container.entrypoint.words, place: container.entrypoint.data.place };
-  const plain = container || ofImage.length > 0 ? undefined : plainStartIn(files);
+  const plain = container || ofImage.length > 0 ? undefined : nonContainerStartIn(files);
   const commands = [...ofImage, own, container?.command, plain].flatMap((each) => each ?? []);
   const entrypoint = own ? (own.place === container?.command?.place ? undefined : own) : ofImage.find((each) => each.isEntrypoint);
   const executed = container?.command || own ? [entrypoint, container?.command].flatMap((each) => each ?? []) : plain ? [plain] : ofImage;
@@ -168,15 +168,16 @@ function launchOf(
   }
 
   /** Finds a mention of the variable or flag in a file or command that was not evaluated, and so might set it. */
-  function stray(word: string): Unread | undefined {
+  function findUnevaluatedMention(word: string): UnreadSource | undefined {
     const command = container?.command;
     if (command && /^RELEASE_/.test(word) && command.words.some((each) => each.includes(`${word}=`)))
       return { reason: 'the start command may set it', place: command.place };
     const place = mentions(word).find(({ path }) => {
-      if (path === image?.path) return image.facts.otherVariables?.some(({ name, value }) => name === word || show(value).includes(word));
+      if (path === image?.path)
+        return image.facts.otherVariables?.some(({ name, value }) => name === word || displayText(value).includes(word));
       if (templates.has(directoryOf(path)) && /\/(?:env\.sh|(?:remote\.)?vm\.args)(?:\.eex)?$/.test(path)) return false;
       if (wrappers.some((each) => each.path === path)) return false;
-      if (container?.isSure) return !container.understood.has(path) && !isForTrial(path.replace(/templates\//, ''));
+      if (container?.isSure) return !container.understood.has(path) && !isDevOrSamplePath(path.replace(/templates\//, ''));
       return path !== container?.place.path || container.pod?.bundle.isChart;
     });
     if (!place) return undefined;
@@ -188,32 +189,32 @@ function launchOf(
   }
 
   const isComplete = container?.isSure === true && container.platform !== 'fly' && !container.unread && isImageKnown;
-  const hostname: string | Hole = container?.isSure ? container.hostname : { label: '<hostname>', isName: true, isSet: true };
-  const releaseName: Text = [release?.name ?? { label: '<release>', isSet: true }];
+  const hostname: string | UnknownPart = container?.isSure ? container.hostname : { label: '<hostname>', isName: true, isSet: true };
+  const releaseName: SymbolicText = [release?.name ?? { label: '<release>', isSet: true }];
 
-  function outside(variable: string, loaded: Unread | undefined): Text {
+  function externalValueOf(variable: string, loaded: UnreadSource | undefined): SymbolicText {
     if (variable === 'HOSTNAME') return [hostname];
     if (variable === 'RELEASE_NAME') return releaseName;
     if (variable === 'RELEASE_VSN') return [releaseVersion];
     const label = `\${${variable}}`;
     const ofFly = container?.isSure ? undefined : flyVariables.get(variable);
-    const unread = loaded ?? container?.unread ?? stray(variable);
+    const unread = loaded ?? container?.unread ?? findUnevaluatedMention(variable);
     if (ofFly && !container) return ofFly;
     if (unread) return [{ label, variable, unread }];
-    const isAmbient = ofEcs.test(variable) ? container?.platform === 'ecs' : ambient.test(variable);
+    const isAmbient = ecsVariablePattern.test(variable) ? container?.platform === 'ecs' : implicitVariablePattern.test(variable);
     return [isComplete && !isAmbient ? { label: '', variable, isEmpty: true } : { label, variable, isFree: true }];
   }
 
   const isOnFly = container?.platform === 'fly' || (container?.isSure ? false : undefined);
-  const around = { release: releaseName, hostname, isOnFly, outside };
+  const around = { release: releaseName, hostname, isOnFly, outside: externalValueOf };
   const run = (shell: Shell, { path, text }: TextFile): Shell => runShell(text, (range) => ({ path, range }), shell, around);
 
-  function commandOf(name: 'start' | 'rpc'): Command {
+  function commandOf(name: 'start' | 'rpc'): CommandEnvironment {
     const variables = new Map<string, Variable>();
     for (const { name: key, value, range } of image?.facts.variables ?? []) {
       const place = { path: image?.path ?? '', range };
       // The platform overrides the image.
-      const unread = container?.unread ?? stray(key);
+      const unread = container?.unread ?? findUnevaluatedMention(key);
       variables.set(key, {
         value: unread && key.startsWith('RELEASE_') ? [{ label: `\${${key}}`, variable: key, unread }] : value,
         place,
@@ -235,9 +236,9 @@ function launchOf(
       const found = shell.variables.get(key);
       return found?.isLocal && !key.startsWith('RELEASE_') ? undefined : found;
     };
-    const lookUp = (key: string): Text => variable(key)?.value ?? (key === commandFlags ? [] : outside(key, shell.unread));
+    const lookUp = (key: string): SymbolicText => variable(key)?.value ?? (key === commandFlags ? [] : externalValueOf(key, shell.unread));
     const argumentsFile = readsTemplates ? template(name === 'start' ? 'vm.args' : 'remote.vm.args') : undefined;
-    const expand = (word: string): Text => expandWord(withoutEex(word), { ...around, lookUp, assign() {} });
+    const expand = (word: string): SymbolicText => expandWord(withoutEex(word), { ...around, lookUp, assign() {} });
     const flags = [
       ...(argumentsFile?.facts.settings ?? []).map(({ name: flag, value, range }): readonly [string, Flag] => [
         flag,
@@ -256,13 +257,13 @@ function launchOf(
         for (const holder of ['RELEASE_VM_ARGS', ...flagVariables]) {
           const place = variable(holder)?.place;
           if (place && holder === 'RELEASE_VM_ARGS') return { reason: '`RELEASE_VM_ARGS` names another file', place };
-          for (const hole of holesIn(lookUp(holder))) {
+          for (const hole of unknownPartsIn(lookUp(holder))) {
             if (hole.unread) return hole.unread;
             const isHarmless = hole.isEmpty || (hole.isFree && hole.variable === holder) || (hole.options && !hole.label.includes(word));
             if (place && !isHarmless) return { reason: `\`${holder}\` is computed at run time`, place };
           }
         }
-        return stray(word.endsWith('name') ? flag : word);
+        return findUnevaluatedMention(word.endsWith('name') ? flag : word);
       },
     };
   }
@@ -297,7 +298,7 @@ function flagsIn(holder: string, variable: Variable | undefined, files: readonly
   if (!variable) return [];
   const value = withDefaults(variable.value);
   // Encode each unknown part as one private-use character, so that the flags can be parsed as a plain string.
-  const isFlagList = (hole: Hole): boolean => hole.isEmpty === true || hole.variable === holder;
+  const isFlagList = (hole: UnknownPart): boolean => hole.isEmpty === true || hole.variable === holder;
   const text = value
     .map((part, index) => (typeof part === 'string' ? part : isFlagList(part) ? '' : String.fromCharCode(0xe100 + index)))
     .join('');

@@ -1,6 +1,6 @@
 /** Detects deployments that run Mix instead of a release. Mix ignores `rel/` and the `RELEASE_` variables, and does not name the node. */
 import type { Place } from '../../text/positions';
-import { isForTrial } from '../manifests';
+import { isDevOrSamplePath } from '../manifests';
 import type { TextFile } from '../text-files';
 
 export interface StartCommand {
@@ -9,17 +9,17 @@ export interface StartCommand {
 }
 
 /** Pairs of a file name pattern and the pattern of its start command, for platforms without containers. */
-const startLines: readonly (readonly [RegExp, RegExp])[] = [
+const startCommandPatterns: readonly (readonly [RegExp, RegExp])[] = [
   [/^Procfile$/, /^(web:[ \t]*)(\S.*)/m],
   [/^Procfile$/, /^((?!release:)[\w-]{1,50}:[ \t]*)(\S.*)/m],
   [/\.service$/, /^(ExecStart=)(.*\bmix\b.*)/m],
   [/^render\.ya?ml$/, /^([ \t]{0,20}startCommand:[ \t]*["']?)([^"'\r\n]+)/m],
 ];
 
-export function plainStartIn(files: readonly TextFile[]): StartCommand | undefined {
-  for (const [name, line] of startLines) {
+export function nonContainerStartIn(files: readonly TextFile[]): StartCommand | undefined {
+  for (const [name, line] of startCommandPatterns) {
     for (const { path, text } of files) {
-      const match = name.test(path) && !path.startsWith('../') && !isForTrial(path) && line.exec(text);
+      const match = name.test(path) && !path.startsWith('../') && !isDevOrSamplePath(path) && line.exec(text);
       if (!match) continue;
       const [, key = '', command = ''] = match;
       const start = match.index + key.length;
@@ -33,10 +33,12 @@ export function plainStartIn(files: readonly TextFile[]): StartCommand | undefin
  * Matches a Mix command that keeps the application running. A plain `mix run` exits after its script, so it counts only as the last
  * command.
  */
-const serves = /\bmix\s(?:[^\n;&|]{0,200}\s)?(?:(?:phx|phoenix)\.server\b|--no-halt\b)|\biex\s[^\n;&|]{0,200}-S\s+mix\b|\bmix\s+run\s*$/;
+const longRunningMixPattern =
+  /\bmix\s(?:[^\n;&|]{0,200}\s)?(?:(?:phx|phoenix)\.server\b|--no-halt\b)|\biex\s[^\n;&|]{0,200}-S\s+mix\b|\bmix\s+run\s*$/;
 
 /** Matches commands that may name the node: a name flag, an args file, a shell variable among the arguments, or a release start. */
-const mayName = /\s--?s?name\b|-args_file|\b(?:elixir|iex)\s[^\n;&|]{0,200}\$|\bbin\/\S{1,100}\s+(?:start|daemon)|\bbin\/server\b/;
+const mayNameNodePattern =
+  /\s--?s?name\b|-args_file|\b(?:elixir|iex)\s[^\n;&|]{0,200}\$|\bbin\/\S{1,100}\s+(?:start|daemon)|\bbin\/server\b/;
 
 /** Returns the location where these commands, or the `scripts` they call, run the application with Mix and no node name. */
 export function unnamedMixStart(commands: readonly StartCommand[], scripts: readonly TextFile[]): Place | undefined {
@@ -48,9 +50,9 @@ export function unnamedMixStart(commands: readonly StartCommand[], scripts: read
   }));
   const isRead = (script: string) => scripts.some(({ path }) => `/${path}`.endsWith(`/${script}`));
   const hasUnread = lines.some(({ text }) => text.split(/[\s/]/).some((word) => /\.sh$|entrypoint$/.test(word) && !isRead(word)));
-  if (hasUnread || [...lines, ...called].some(({ text }) => mayName.test(text))) return undefined;
+  if (hasUnread || [...lines, ...called].some(({ text }) => mayNameNodePattern.test(text))) return undefined;
   return [...lines, ...called].flatMap(({ text, at }) => {
-    const match = serves.exec(text);
+    const match = longRunningMixPattern.exec(text);
     return match ? [at(match)] : [];
   })[0];
 }

@@ -3,7 +3,7 @@
  */
 
 import type { Place } from '../../text/positions';
-import type { rules } from './contradictions';
+import type { ruleIdByProblem } from './contradictions';
 
 export interface Formation {
   /** One for each release in each production-like environment. Never empty: without deployment files the platform is unknown. */
@@ -52,10 +52,10 @@ export interface Deployment {
   /** `min` and `max` differ with an autoscaler. Fly gives only a lower bound: then `max` is absent. */
   readonly replicas: Fact<{ readonly min: number; readonly max?: number }>;
   /** The project's deployment files that contributed to no deployment or sample. */
-  readonly leftOut?: readonly LeftOut[];
+  readonly leftOut?: readonly SkippedDeploymentFile[];
 }
 
-export interface LeftOut {
+export interface SkippedDeploymentFile {
   readonly path: string;
   /**
    * `name`: the path suggests development, tests or an example. `unmatched`: none of its containers belongs to this project. `format`: the
@@ -109,7 +109,7 @@ export interface Discovery {
   readonly prunes: boolean;
 }
 
-export type ContradictionId = keyof typeof rules;
+export type ContradictionId = keyof typeof ruleIdByProblem;
 
 export interface Contradiction {
   readonly id: ContradictionId;

@@ -3,86 +3,93 @@
 import { textOf, variableReadBy } from '../../analysis/values/evaluation/value';
 import type { Place } from '../../text/positions';
 import { settingOf } from '../config';
-import { isForTrial } from '../manifests';
-import { type Hole, holesIn, literalOf, show, type Text, withDefaults } from '../platforms/values';
+import { isDevOrSamplePath } from '../manifests';
+import { displayText, literalOf, type SymbolicText, type UnknownPart, unknownPartsIn, withDefaults } from '../platforms/values';
 import type { TextFile } from '../text-files';
 import { selectsOwnPods } from './kubernetes-discovery';
-import { type Dialer, hostKindOf, type Name, type Node } from './node';
+import { type DiscoveryDialer, hostKindOf, type Name, type Node } from './node';
 import {
-  type Doubt,
-  hasSeveral,
+  type CheckContext,
+  commandOnNode,
+  hasSeveralReplicas,
   isComparable,
-  isNearly,
-  isOn,
+  isDiscoveryEnabled,
   isOneOff,
+  isSimilarName,
+  type ManualCheck,
   matchIn,
-  onNode,
   type Problem,
   placeOf,
-  related,
-  rpcOn,
-  type Subject,
-  seeksOwnName,
-  wordOf,
+  relatedLocation,
+  rpcCommandFor,
+  shellSafeLiteral,
+  targetsOwnBasename,
 } from './problem';
 
-export function* testNames(subject: Subject): Iterable<Problem | Doubt> {
+export function* checkNodeNames(subject: CheckContext): Iterable<Problem | ManualCheck> {
   const { node, dialers } = subject;
-  const modes = subject.configured.flatMap((dialer) => wrongMode(subject, dialer) ?? []);
-  yield* modes.length > 0 ? modes : notDistributed(subject);
+  const modes = subject.configured.flatMap((dialer) => checkDistributionMode(subject, dialer) ?? []);
+  yield* modes.length > 0 ? modes : checkUndistributedNode(subject);
   const name = node.distribution.value === 'none' ? undefined : node.name.value;
   if (name) {
     const invalid = invalidName(subject, name, modes.length > 0);
     const hosts = invalid || modes.length > 0 ? [] : dialers.flatMap((dialer) => wrongHost(subject, name, dialer) ?? []);
     yield* invalid ? [invalid] : hosts.length > 0 || modes.length > 0 ? hosts : unreachableName(subject, name);
     if (!invalid) yield* dialers.flatMap((dialer) => wrongBasename(subject, name, dialer) ?? []);
-    yield* changingName(subject, name);
+    yield* checkMnesiaNameStability(subject, name);
   }
-  yield* doubts(subject);
+  yield* manualNameChecks(subject);
 }
 
 /**
  * Whether the discovery is on, or is a topology that no environment variable switches. Even a conditional one is presumably used somewhere.
  */
-const isMeant = (dialer: Dialer): boolean => isOn(dialer) || (dialer.site.topology !== undefined && !dialer.site.isSwitched);
+const isIntendedToRun = (dialer: DiscoveryDialer): boolean =>
+  isDiscoveryEnabled(dialer) || (dialer.site.topology !== undefined && !dialer.site.isSwitched);
 
 /** The basename that discovery looks for, or else the name of the release. */
-const usualBase = ({ node, dialers }: Subject): string =>
-  wordOf(dialers.find(({ basename }) => basename)?.basename, node.release?.name ?? 'app');
+const suggestedBasename = ({ node, dialers }: CheckContext): string =>
+  shellSafeLiteral(dialers.find(({ basename }) => basename)?.basename, node.release?.name ?? 'app');
 
-const hostsOf = ({ site }: Dialer): readonly string[] =>
+const hostsOf = ({ site }: DiscoveryDialer): readonly string[] =>
   (site.isCustom ? [] : (site.hosts?.nodes ?? [])).map((each) => each.slice(each.indexOf('@') + 1));
 
-function needsLongNames(dialer: Dialer): boolean {
+function needsLongNames(dialer: DiscoveryDialer): boolean {
   const { site, finder, basename } = dialer;
   if (site.isCustom) return false;
   if (finder.mechanism === 'hosts') return hostsOf(dialer).some((host) => host.includes('.') && hostKindOf([host]) !== 'loopback');
   // If the basename is supplied at run time, assume that the node name is too.
   return (
     (finder.byAddress || finder.isForKubernetes) === true &&
-    (!finder.basename || (basename !== undefined && literalOf(withDefaults(basename)) !== undefined && show(withDefaults(basename)) !== ''))
+    (!finder.basename ||
+      (basename !== undefined && literalOf(withDefaults(basename)) !== undefined && displayText(withDefaults(basename)) !== ''))
   );
 }
 
-function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
+function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): Problem | undefined {
   const { node, peers } = subject;
   const { distribution, image, ignoredScript, container, script } = node;
   const isRelease = !node.mixStart && (image?.facts.release !== undefined || (container?.isSure === true && script !== undefined));
   // If a peer has long names, this node may be a worker that deliberately stays out of the cluster.
-  if (!isRelease || !isMeant(dialer) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
+  if (!isRelease || !isIntendedToRun(dialer) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
   // A `RELEASE_DISTRIBUTION` in a Compose file is irrelevant to a Kubernetes strategy.
   if (dialer.finder.isForKubernetes && container?.platform === 'compose' && container.variables.has('RELEASE_DISTRIBUTION'))
     return undefined;
   const place = placeOf(dialer.site);
-  const built = related(image?.facts.release && { path: image.path, range: image.facts.release }, 'The release is built here.');
-  if (distribution.value === 'none' && hasSeveral(node) && dialer.host && peers.every((peer) => peer.distribution.value === 'none')) {
+  const built = relatedLocation(image?.facts.release && { path: image.path, range: image.facts.release }, 'The release is built here.');
+  if (
+    distribution.value === 'none' &&
+    hasSeveralReplicas(node) &&
+    dialer.host &&
+    peers.every((peer) => peer.distribution.value === 'none')
+  ) {
     const message =
       'Node discovery needs distribution, but `RELEASE_DISTRIBUTION=none` turns it off, so no cluster forms. Set it to `name`.';
     return {
       id: 'distribution-off',
       message,
       place,
-      others: related(distribution.place, 'Distribution is turned off here.'),
+      others: relatedLocation(distribution.place, 'Distribution is turned off here.'),
     };
   }
   if (distribution.value !== 'short' || !needsLongNames(dialer)) return undefined;
@@ -95,7 +102,7 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
       message:
         'The image does not copy `rel/` before `mix release`, so the release has short names and no cluster forms. Add `COPY rel rel`.',
       place,
-      others: [...built, ...related({ path: ignoredScript.path, range: ignored.range }, 'This is not in the release.')],
+      others: [...built, ...relatedLocation({ path: ignoredScript.path, range: ignored.range }, 'This is not in the release.')],
       fix: {
         title: 'Copy rel/ before the release is built',
         edits: [{ path: image.path, range: { start: end, end }, newText: `\nCOPY ${source}rel rel` }],
@@ -106,22 +113,22 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
   const message =
     distribution.origin === '`-sname`'
       ? 'Node discovery needs long names, but `-sname` gives the node a short one, so no cluster forms. Remove it and set `RELEASE_DISTRIBUTION=name`.'
-      : `Discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${usualBase(subject)}@<${isByName ? 'FQDN' : 'address'}>\`.`;
-  const ignoredFlag = related(node.start.flag('-name')?.place, 'The VM ignores this flag, since it prefers the short name.');
-  const others = [...related(distribution.place, 'Short names are set here.'), ...built, ...ignoredFlag];
+      : `Discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${suggestedBasename(subject)}@<${isByName ? 'FQDN' : 'address'}>\`.`;
+  const ignoredFlag = relatedLocation(node.start.flag('-name')?.place, 'The VM ignores this flag, since it prefers the short name.');
+  const others = [...relatedLocation(distribution.place, 'Short names are set here.'), ...built, ...ignoredFlag];
   return {
     id: 'short-names',
     message,
     place,
-    others: others.length > 0 ? others : byDefault(subject),
+    others: others.length > 0 ? others : defaultNameLocation(subject),
   };
 }
 
 /** Whether this deployment enables the discovery, or a deployment file mentions the variable that does. */
-function isWanted({ node: { start }, project }: Subject, dialer: Dialer): boolean {
+function isDiscoveryRequested({ node: { start }, project }: CheckContext, dialer: DiscoveryDialer): boolean {
   const { condition, topology, hosts } = dialer.site;
   if (dialer.enabled.value === false || hosts?.nodes.length === 0) return false;
-  if (!condition?.variable) return isMeant(dialer) || (!topology && start.variable('DNS_CLUSTER_QUERY') !== undefined);
+  if (!condition?.variable) return isIntendedToRun(dialer) || (!topology && start.variable('DNS_CLUSTER_QUERY') !== undefined);
   const { name, fallback = '', isCompared } = condition.variable;
   const turnsOn = (value: string): boolean =>
     !/does not hold|selects it|!=/.test(condition.text) &&
@@ -130,81 +137,86 @@ function isWanted({ node: { start }, project }: Subject, dialer: Dialer): boolea
       : !/^(?:|false|0|off|no)$/i.test(value));
   const value = literalOf(start.lookUp(name));
   if (value !== undefined) return turnsOn(value || fallback);
-  const isNamed = ({ path, text }: TextFile) => !isForTrial(path) && text.split(/\W+/).includes(name);
+  const isNamed = ({ path, text }: TextFile) => !isDevOrSamplePath(path) && text.split(/\W+/).includes(name);
   return turnsOn(fallback) || project.deploymentFiles.some(isNamed);
 }
 
 /** Returns a manual check for discovery on a node without distribution, in cases where the files do not prove that a cluster is wanted. */
-function notDistributed(subject: Subject): readonly Doubt[] {
+function checkUndistributedNode(subject: CheckContext): readonly ManualCheck[] {
   const { node, peers, configured } = subject;
   const { distribution, container, mixStart } = node;
   // If a peer is explicitly distributed, this node may be a worker that deliberately stays out of the cluster.
   const isBesideNamed = peers.some((peer) => peer.distribution.place && /^(?:long|short)$/.test(peer.distribution.value ?? ''));
   const setsIt = ({ path, text }: TextFile) =>
-    path !== distribution.place?.path && !isForTrial(path) && text.includes('RELEASE_DISTRIBUTION');
+    path !== distribution.place?.path && !isDevOrSamplePath(path) && text.includes('RELEASE_DISTRIBUTION');
   const isOffByDefault = distribution.isOffByDefault && !subject.project.deploymentFiles.some(setsIt);
   if ((distribution.value !== 'none' && !isOffByDefault) || isBesideNamed || isOneOff(container)) return [];
   const dialer = node.dialers.find(
-    (each) => (configured.includes(each) || each.finder.library === 'dns_cluster') && isWanted(subject, each),
+    (each) => (configured.includes(each) || each.finder.library === 'dns_cluster') && isDiscoveryRequested(subject, each),
   );
   if (!dialer) return [];
-  const [cause, remedy] = mixStart
-    ? ['Mix starts the node without a name', `Start it with \`elixir --name ${usualBase(subject)}@<address> -S mix …\`, or as a release.`]
+  const [cause, advice] = mixStart
+    ? [
+        'Mix starts the node without a name',
+        `Start it with \`elixir --name ${suggestedBasename(subject)}@<address> -S mix …\`, or as a release.`,
+      ]
     : [
         isOffByDefault
           ? '`RELEASE_DISTRIBUTION` defaults to `none` and no deployment file sets it'
           : '`RELEASE_DISTRIBUTION=none` turns it off',
-        `Set it to \`name\`, and \`RELEASE_NODE\` to \`${usualBase(subject)}@<address>\`.`,
+        `Set it to \`name\`, and \`RELEASE_NODE\` to \`${suggestedBasename(subject)}@<address>\`.`,
       ];
   return [
     {
       id: 'not-distributed',
-      message: `\`${dialer.site.module}\` needs distribution, but ${cause}, so no cluster forms. ${remedy}`,
+      message: `\`${dialer.site.module}\` needs distribution, but ${cause}, so no cluster forms. ${advice}`,
       place: placeOf(distribution.place ?? dialer.site),
-      confirm: { command: onNode(node, 'epmd -names'), expect: 'It lists the name of the node.' },
+      confirm: { command: commandOnNode(node, 'epmd -names'), expect: 'It lists the name of the node.' },
     },
   ];
 }
 
 /** Returns a related location for the default node name: the release's declaration, or else its build step or container. */
-function byDefault(subject: Subject): Problem['others'] {
+function defaultNameLocation(subject: CheckContext): Problem['others'] {
   const { image, container, release } = subject.node;
   const mix = { path: 'mix.exs' };
   const declared = release && (matchIn(subject, mix, `${release.name}: [`) ?? matchIn(subject, mix, `app: :${release.name}`));
   const built = image?.facts.release && { path: image.path, range: image.facts.release };
-  return related(declared ?? built ?? container?.place, 'By default a release has a short name: its own, at the hostname.');
+  return relatedLocation(declared ?? built ?? container?.place, 'By default a release has a short name: its own, at the hostname.');
 }
 
 /**
  * Erlang allows only letters, digits, `_` and `-` before the `@`. Other invalid characters are not matched, because they may be template
  * syntax.
  */
-const forbidden = /[./: +=,]/;
+const invalidBasenameChars = /[./: +=,]/;
 
 /** Returns characters that this part of a name is known to contain, such as `:` for an IPv6 address. */
-const sampleOf = (part: string | Hole): string =>
+const knownCharactersOf = (part: string | UnknownPart): string =>
   typeof part === 'string'
     ? part
     : (part.current?.text ?? (part.host === 'ipv6' ? ':' : part.hasDot || part.host === 'address' ? '.' : ''));
 
-function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Problem | undefined {
+function invalidName(subject: CheckContext, name: Name, hasWrongMode: boolean): Problem | undefined {
   const { node } = subject;
   const { place } = node.name;
   if (!place || !node.isNameCertain) return undefined;
   const part = [name.base, name.host].find((each) => literalOf(each) === '');
-  const variable = part && holesIn(part)[0]?.variable;
+  const variable = part && unknownPartsIn(part)[0]?.variable;
   if (part) {
     const isHost = part === name.host;
     const cause = variable === undefined ? `the ${isHost ? 'host' : 'basename'} is empty` : `nothing sets \`${variable}\``;
     return {
       id: 'empty-variable-in-name',
-      message: `Invalid node name \`${show(name.base)}@${show(name.host)}\`: ${cause}, so the node does not boot. Set it, or use another value.`,
+      message: `Invalid node name \`${displayText(name.base)}@${displayText(name.host)}\`: ${cause}, so the node does not boot. Set it, or use another value.`,
       place,
       others:
-        variable === undefined ? [] : related(node.container?.place ?? imageStart(node), 'The variables of the container are set here.'),
+        variable === undefined
+          ? []
+          : relatedLocation(node.container?.place ?? finalStageLocation(node), 'The variables of the container are set here.'),
     };
   }
-  const strings = (text: Text): string => text.filter((each) => typeof each === 'string').join('');
+  const strings = (text: SymbolicText): string => text.filter((each) => typeof each === 'string').join('');
   const unexpanded = /\$[({]?\w+[)}]?/.exec(strings([...name.base, '@', ...name.host]))?.[0];
   // An entry point may expand what the platform does not.
   if (unexpanded !== undefined && place.path !== node.container?.command?.place.path && place.path === node.image?.path) return undefined;
@@ -217,21 +229,21 @@ function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Probl
       id: 'invalid-node-name',
       message,
       place,
-      others: related(
+      others: relatedLocation(
         node.container?.variables.get(unexpanded.replace(/\W/g, ''))?.place ?? node.container?.place,
         'The variables of the container are set here.',
       ),
     };
   }
-  const character = forbidden.exec(name.base.map(sampleOf).join(''))?.[0];
+  const character = invalidBasenameChars.exec(name.base.map(knownCharactersOf).join(''))?.[0];
   if (character !== undefined) {
-    const source = holesIn(name.base).find(({ current }) => forbidden.test(current?.text ?? ''))?.current;
+    const source = unknownPartsIn(name.base).find(({ current }) => invalidBasenameChars.test(current?.text ?? ''))?.current;
     const message = `Invalid node name: \`${character}\` is not allowed before the \`@\`, so the node does not boot. Use letters, digits, \`_\` and \`-\`.`;
     return {
       id: 'invalid-node-name',
       message,
       place,
-      others: related(source?.place, `The name gets \`${source?.text}\` from here.`),
+      others: relatedLocation(source?.place, `The name gets \`${source?.text}\` from here.`),
     };
   }
   const { distribution } = node;
@@ -241,53 +253,59 @@ function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Probl
     id: 'invalid-node-name',
     message: 'Invalid node name: a short name cannot have a dot in its host, so the node does not boot. Set `RELEASE_DISTRIBUTION=name`.',
     place,
-    others: distribution.place ? related(distribution.place, 'Short names are set here.') : byDefault(subject),
+    others: distribution.place ? relatedLocation(distribution.place, 'Short names are set here.') : defaultNameLocation(subject),
   };
 }
 
-const imageStart = ({ image }: Node): Place | undefined => {
+const finalStageLocation = ({ image }: Node): Place | undefined => {
   const stage = [...(image?.text.matchAll(/^FROM /gim) ?? [])].at(-1)?.index ?? -1;
   return image && stage >= 0 ? { path: image.path, range: { start: stage, end: stage + 4 } } : undefined;
 };
 
-function wrongHost(subject: Subject, name: Name, dialer: Dialer): Problem | undefined {
+function wrongHost(subject: CheckContext, name: Name, dialer: DiscoveryDialer): Problem | undefined {
   const { node, peers } = subject;
   const wanted = dialer.host?.host;
-  if (!wanted || !isOn(dialer) || !node.isNameCertain || node.distribution.value !== 'long' || !seeksOwnName(node, dialer))
+  if (
+    !wanted ||
+    !isDiscoveryEnabled(dialer) ||
+    !node.isNameCertain ||
+    node.distribution.value !== 'long' ||
+    !targetsOwnBasename(node, dialer)
+  )
     return undefined;
-  const differs = (host: Text): boolean => {
+  const differs = (host: SymbolicText): boolean => {
     const kind = hostKindOf(host);
     if (wanted === 'fqdn') return kind !== 'fqdn' && kind !== 'unknown';
-    return /^(?:fqdn|hostname|loopback)$/.test(kind) || (host.length === 1 && holesIn(host)[0]?.isName === true);
+    return /^(?:fqdn|hostname|loopback)$/.test(kind) || (host.length === 1 && unknownPartsIn(host)[0]?.isName === true);
   };
-  if (!differs(name.host) || (!hasSeveral(node) && peers.some((peer) => !peer.name.value || !differs(peer.name.value.host))))
+  if (!differs(name.host) || (!hasSeveralReplicas(node) && peers.some((peer) => !peer.name.value || !differs(peer.name.value.host))))
     return undefined;
-  const own = `${show(name.base)}@${show(name.host)}`;
+  const own = `${displayText(name.base)}@${displayText(name.host)}`;
   const [noun, form] = wanted === 'fqdn' ? ['DNS names', 'its DNS name'] : ['IP addresses', 'its address'];
   return {
     id: 'host-differs',
     message: `Node name mismatch: discovery connects to ${noun} but the node is \`${own}\`, so nodes never connect. Name it after ${form}.`,
     place: placeOf(dialer.site),
-    others: related(
+    others: relatedLocation(
       node.name.place ?? node.distribution.place,
       `${node.name.place ? 'The node is named here.' : 'Long names are set here, without `RELEASE_NODE`.'} The host must be \`${dialer.host?.label}\`.`,
     ),
   };
 }
 
-const withoutDot = (host: string): string =>
+const dotlessHostMessage = (host: string): string =>
   `Long node name without a dot: Erlang rejects the host \`${host}\`, so nodes never connect. Use an address, a name with a dot, or short names.`;
 
 /** Reports a long node name whose host has no dot. The node boots and can connect to dotted hosts, but no node can connect to it. */
-function hostWithoutDot(subject: Subject): readonly Problem[] {
+function hostWithoutDot(subject: CheckContext): readonly Problem[] {
   const { node, peers, configured, dialers } = subject;
   const { container } = node;
   const cluster = peers.filter((peer) => peer.release === node.release && peer.container?.place.path === container?.place.path);
   const alike = cluster.filter(
     ({ distribution, name }) => distribution.value === 'long' && name.value && hostKindOf(name.value.host) === 'hostname',
   );
-  const isSeveral = alike.length > 1 || hasSeveral(node);
-  const active = dialers.filter((dialer) => isOn(dialer) && !dialer.site.isCustom);
+  const isSeveral = alike.length > 1 || hasSeveralReplicas(node);
+  const active = dialers.filter((dialer) => isDiscoveryEnabled(dialer) && !dialer.site.isCustom);
   // With several such nodes it does not matter which discovery is enabled: none can connect them.
   const isProven =
     active.length > 0
@@ -298,18 +316,18 @@ function hostWithoutDot(subject: Subject): readonly Problem[] {
   return [
     {
       id: 'long-name-without-dot',
-      message: withoutDot(show(first.name.value.host)),
+      message: dotlessHostMessage(displayText(first.name.value.host)),
       place: first.name.place,
-      others: related(first.distribution.place, 'Long names are set here.'),
+      others: relatedLocation(first.distribution.place, 'Long names are set here.'),
     },
   ];
 }
 
 /** Reports node names that peers cannot connect to: a long name without a dot, or the same name on every replica. */
-function unreachableName(subject: Subject, name: Name): readonly Problem[] {
+function unreachableName(subject: CheckContext, name: Name): readonly Problem[] {
   const { node, dialers } = subject;
   const { place } = node.name;
-  const active = dialers.filter((dialer) => isOn(dialer) && !dialer.site.isCustom);
+  const active = dialers.filter((dialer) => isDiscoveryEnabled(dialer) && !dialer.site.isCustom);
   const isLong = node.distribution.value === 'long';
   if (!place || !node.isNameCertain) return [];
   if (isLong && hostKindOf(name.host) === 'hostname') return hostWithoutDot(subject);
@@ -317,44 +335,45 @@ function unreachableName(subject: Subject, name: Name): readonly Problem[] {
     const host = hostsOf(dialer).find((each) => /^[\w-]+$/.test(each) && each !== 'localhost');
     const list = dialer.site.hosts && { path: dialer.site.path, range: dialer.site.hosts.range };
     if (host === undefined || !list) continue;
-    const others = related(node.distribution.place, 'Long names are set here.');
-    return [{ id: 'long-name-without-dot', message: withoutDot(host), place: list, others }];
+    const others = relatedLocation(node.distribution.place, 'Long names are set here.');
+    return [{ id: 'long-name-without-dot', message: dotlessHostMessage(host), place: list, others }];
   }
   const fixed = literalOf([...name.base, '@', ...name.host]);
-  if (fixed === undefined || !hasSeveral(node) || !active.some((dialer) => dialer.finder.mechanism !== 'hosts')) return [];
+  if (fixed === undefined || !hasSeveralReplicas(node) || !active.some((dialer) => dialer.finder.mechanism !== 'hosts')) return [];
   return [
     {
       id: 'same-node-name',
       message: `Duplicate node name: every replica is \`${fixed}\`, so they cannot connect to each other. Name each node after its address.`,
       place,
-      others: related(node.container?.replicas?.place, 'Several replicas run.'),
+      others: relatedLocation(node.container?.replicas?.place, 'Several replicas run.'),
     },
   ];
 }
 
-function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | undefined {
+function wrongBasename(subject: CheckContext, name: Name, dialer: DiscoveryDialer): Problem | undefined {
   const { node, peers } = subject;
   const { site, finder, basename } = dialer;
-  const own = show(name.base);
-  const named = node.name.place ? related(node.name.place, 'The node is named here.') : byDefault(subject);
+  const own = displayText(name.base);
+  const named = node.name.place ? relatedLocation(node.name.place, 'The node is named here.') : defaultNameLocation(subject);
   if (!basename) {
-    const isPerNode = holesIn(name.base).some(
+    const isPerNode = unknownPartsIn(name.base).some(
       (hole) => hole.isName || hole.isRandom || hole.host || /^FLY_(?:MACHINE|ALLOC)_ID$/.test(hole.variable ?? ''),
     );
-    if (finder.mechanism !== 'dns' || finder.basename || site.isCustom || !isOn(dialer) || !isPerNode) return undefined;
+    if (finder.mechanism !== 'dns' || finder.basename || site.isCustom || !isDiscoveryEnabled(dialer) || !isPerNode) return undefined;
     const message = `Node name mismatch: discovery looks for its own basename, but \`${own}\` differs on each node, so nodes never connect. Use a fixed one.`;
     return { id: 'basename-differs', message, place: placeOf(site), others: named };
   }
   const option = site.options[finder.basename ?? ''];
-  const wanted = show(basename);
+  const wanted = displayText(basename);
   // If a variable enables the discovery and no file names the node, assume that the operator sets both.
-  if (!option || !isComparable(basename) || wanted === '' || (!isMeant(dialer) && !node.name.place)) return undefined;
+  if (!option || !isComparable(basename) || wanted === '' || (!isIntendedToRun(dialer) && !node.name.place)) return undefined;
   const isOwnGroup = node.isNameCertain && literalOf(basename) !== undefined && findsOwnNodes(node, dialer);
   // If another discovery already finds this application's nodes, assume that this one targets a different application.
-  if (!isOwnGroup && subject.dialers.some((other) => other.query && isOn(other) && seeksOwnName(node, other))) return undefined;
+  if (!isOwnGroup && subject.dialers.some((other) => other.query && isDiscoveryEnabled(other) && targetsOwnBasename(node, other)))
+    return undefined;
   const differs = ({ name: { value } }: Node): boolean => {
-    if (!value || !isComparable(value.base) || show(value.base) === wanted) return false;
-    return isNearly(show(value.base), wanted) || (isOwnGroup && literalOf(value.base) !== undefined);
+    if (!value || !isComparable(value.base) || displayText(value.base) === wanted) return false;
+    return isSimilarName(displayText(value.base), wanted) || (isOwnGroup && literalOf(value.base) !== undefined);
   };
   if (!peers.every(differs)) return undefined;
   return {
@@ -370,7 +389,7 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
 }
 
 /** Whether the discovery query resolves to this workload's own containers. */
-function findsOwnNodes(node: Node, dialer: Dialer): boolean {
+function findsOwnNodes(node: Node, dialer: DiscoveryDialer): boolean {
   const { container } = node;
   const query = dialer.query && literalOf(dialer.query);
   if (!container?.isSure || query === undefined) return false;
@@ -379,7 +398,7 @@ function findsOwnNodes(node: Node, dialer: Dialer): boolean {
 }
 
 /** Reports a node name that changes between deploys while Mnesia's directory persists. Mnesia stores the name in its schema. */
-function changingName(subject: Subject, name: Name): readonly Problem[] {
+function checkMnesiaNameStability(subject: CheckContext, name: Name): readonly Problem[] {
   const { project, node } = subject;
   const entry = settingOf(project.config, 'mnesia', ['dir']);
   const flag = node.start.flag('-mnesia dir');
@@ -390,7 +409,7 @@ function changingName(subject: Subject, name: Name): readonly Problem[] {
     ? literalOf(flag.value)?.replace(/["']/g, '')
     : variable || textOf(value?.kind === 'unknown' ? value.fallback : value);
   const volume = node.container?.volumes.find((each) => `${directory}/`.startsWith(`${each.directory.replace(/\/$/, '')}/`));
-  const unstable = holesIn([...name.base, ...name.host]).find((hole) => hole.changes);
+  const unstable = unknownPartsIn([...name.base, ...name.host]).find((hole) => hole.changes);
   const place = flag?.place ?? entry;
   if (!place || !volume || !unstable || !node.isNameCertain) return [];
   return [
@@ -398,14 +417,17 @@ function changingName(subject: Subject, name: Name): readonly Problem[] {
       id: 'name-changes-with-disk-state',
       message: `Mnesia's directory outlives a deploy but the node name changes with \`${unstable.label}\`, so its tables do not load. Use a stable name.`,
       place: placeOf(place),
-      others: [...related(node.name.place, 'The node is named here.'), ...related(volume.place, 'The directory is on this volume.')],
+      others: [
+        ...relatedLocation(node.name.place, 'The node is named here.'),
+        ...relatedLocation(volume.place, 'The directory is on this volume.'),
+      ],
     },
   ];
 }
 
-function* doubts({ node, dialers }: Subject): Iterable<Doubt> {
+function* manualNameChecks({ node, dialers }: CheckContext): Iterable<ManualCheck> {
   const { name, distribution } = node;
-  const holes = name.value ? holesIn([...name.value.base, ...name.value.host]) : [];
+  const holes = name.value ? unknownPartsIn([...name.value.base, ...name.value.host]) : [];
   if (name.place && holes.some((hole) => hole.variable === 'FLY_IMAGE_REF' && !hole.current && !hole.hasDot)) {
     yield {
       id: 'image-ref-in-name',
@@ -415,24 +437,24 @@ function* doubts({ node, dialers }: Subject): Iterable<Doubt> {
       confirm: { command: 'fly image show', expect: 'The tag has a dash, and only letters and digits after the last one.' },
     };
   }
-  const dialer = dialers.find((each) => each.site.topology || isOn(each));
+  const dialer = dialers.find((each) => each.site.topology || isDiscoveryEnabled(each));
   if (!dialer || distribution.value === 'none') return;
   const unknown = distribution.value === undefined ? distribution : name.value === undefined ? name : undefined;
   const isAssumed =
     !node.container &&
     dialer.host !== undefined &&
     !name.place &&
-    !(distribution.value === 'short' && node.image?.facts.release && isMeant(dialer) && needsLongNames(dialer));
+    !(distribution.value === 'short' && node.image?.facts.release && isIntendedToRun(dialer) && needsLongNames(dialer));
   if (unknown || isAssumed) {
     const wanted = dialer.host
-      ? `The nodes that discovery looks for must have long names like \`${show(withDefaults(dialer.basename ?? ['<basename>']))}@${dialer.host.label}\``
+      ? `The nodes that discovery looks for must have long names like \`${displayText(withDefaults(dialer.basename ?? ['<basename>']))}@${dialer.host.label}\``
       : 'The nodes must be able to reach each other by name';
     yield {
       id: 'names-unknown',
       message: `Could not work out the node's name: ${unknown?.reason ?? 'did not find `RELEASE_NODE`'}. ${wanted}, or no cluster forms.`,
       place: unknown?.place ?? placeOf(dialer.site),
       confirm: {
-        command: rpcOn(node, '{node(), Node.list()}'),
+        command: rpcCommandFor(node, '{node(), Node.list()}'),
         expect: 'The name has the form that discovery connects to, and the list has the other nodes.',
       },
     };
@@ -449,7 +471,7 @@ function* doubts({ node, dialers }: Subject): Iterable<Doubt> {
       id: 'variable-in-name',
       message: `The node name uses \`${open.variable}\`, and ${open.unread?.reason ?? 'no value for it was found'}. If it is empty, ${consequence}.`,
       place: name.place,
-      confirm: { command: onNode(node, `printenv ${open.variable}`), expect: 'It prints a value.' },
+      confirm: { command: commandOnNode(node, `printenv ${open.variable}`), expect: 'It prints a value.' },
     };
   }
 }

@@ -1,23 +1,36 @@
 import { pruning } from '../../libraries/libcluster';
 import { flyContainer } from '../platforms/fly';
-import { literalOf, show } from '../platforms/values';
-import { type Dialer, familyOf, hostKindOf, type Node } from './node';
-import { type Doubt, isOn, matchIn, onNode, type Problem, placeOf, related, rpcOn, type Subject, seeksOwnName, wordOf } from './problem';
+import { displayText, literalOf } from '../platforms/values';
+import { addressFamilyOf, type DiscoveryDialer, hostKindOf, type Node } from './node';
+import {
+  type CheckContext,
+  commandOnNode,
+  isDiscoveryEnabled,
+  type ManualCheck,
+  matchIn,
+  type Problem,
+  placeOf,
+  relatedLocation,
+  rpcCommandFor,
+  shellSafeLiteral,
+  targetsOwnBasename,
+} from './problem';
 
-export const prunes = ({ site }: Dialer): boolean => site.topology?.disconnects === true && pruning.test(site.module);
+export const disconnectsUnlistedNodes = ({ site }: DiscoveryDialer): boolean =>
+  site.topology?.disconnects === true && pruning.test(site.module);
 
-export function* testNetwork(subject: Subject): Iterable<Problem | Doubt> {
+export function* checkNetwork(subject: CheckContext): Iterable<Problem | ManualCheck> {
   const { node, dialers } = subject;
   if (node.distribution.value === 'none') return;
-  yield* addressFamily(subject);
-  yield* sharedPort(subject);
+  yield* checkAddressFamily(subject);
+  yield* checkSharedPort(subject);
   for (const dialer of dialers) {
-    if (dialer.finder.mechanism === 'multicast' && !dialer.site.isCustom && (isOn(dialer) || dialers.length === 1))
-      yield* multicast(subject, dialer);
-    yield* otherFlyApp(subject, dialer);
-    if (prunes(dialer)) yield* partialAnswer(node, dialer);
+    if (dialer.finder.mechanism === 'multicast' && !dialer.site.isCustom && (isDiscoveryEnabled(dialer) || dialers.length === 1))
+      yield* checkMulticast(subject, dialer);
+    yield* checkFlyAppQuery(subject, dialer);
+    if (disconnectsUnlistedNodes(dialer)) yield* checkTruncatedDnsAnswer(node, dialer);
   }
-  const active = dialers.find(isOn);
+  const active = dialers.find(isDiscoveryEnabled);
   if (active && node.container?.platform === 'ecs' && node.ports.value === 'random') {
     yield {
       id: 'ports-blocked',
@@ -34,7 +47,7 @@ export function* testNetwork(subject: Subject): Iterable<Problem | Doubt> {
 
 const ipv6Flag = '-proto_dist inet6_tcp';
 
-function* addressFamily(subject: Subject): Iterable<Problem | Doubt> {
+function* checkAddressFamily(subject: CheckContext): Iterable<Problem | ManualCheck> {
   const { node, dialers } = subject;
   const { name, family, container, distribution } = node;
   const host = name.value?.host ?? [];
@@ -42,42 +55,42 @@ function* addressFamily(subject: Subject): Iterable<Problem | Doubt> {
   // Without a production manifest, a missing flag proves nothing: the platform may set it.
   const isShown = container?.isSure === true || family.place !== undefined;
   if (family.value === 'ipv4' && isShown) {
-    const protocol = show(node.start.flag('-proto_dist')?.value ?? []).replace('inet_', 'inet6_');
+    const protocol = displayText(node.start.flag('-proto_dist')?.value ?? []).replace('inet_', 'inet6_');
     // The VM ignores a duplicated `-proto_dist`, so an existing flag must be changed, not repeated.
-    const remedy = protocol ? `Change \`-proto_dist\` to \`${protocol}\`.` : `Export \`${ipv6Flag}\` in \`ERL_AFLAGS\`.`;
+    const advice = protocol ? `Change \`-proto_dist\` to \`${protocol}\`.` : `Export \`${ipv6Flag}\` in \`ERL_AFLAGS\`.`;
     yield {
       id: 'ipv6-without-proto-dist',
-      message: `The node is named after an IPv6 address but distribution uses IPv4, so no node or remote shell connects. ${remedy}`,
+      message: `The node is named after an IPv6 address but distribution uses IPv4, so no node or remote shell connects. ${advice}`,
       place: name.place,
       others: family.place
-        ? related(family.place, 'IPv4 is chosen here.')
-        : related(dialers.find(isOn)?.site ?? container?.place, 'The nodes connect by these addresses.'),
+        ? relatedLocation(family.place, 'IPv4 is chosen here.')
+        : relatedLocation(dialers.find(isDiscoveryEnabled)?.site ?? container?.place, 'The nodes connect by these addresses.'),
     };
   } else if (family.value !== 'ipv6') {
     yield {
       id: 'address-family-unknown',
       message: `The node is named after an IPv6 address, which needs \`${ipv6Flag}\`, and ${family.value === undefined ? family.reason : 'that flag was not found'}. Without it no node connects.`,
       place: name.place,
-      confirm: { command: rpcOn(node, ':init.get_argument(:proto_dist)'), expect: 'It prints `inet6_tcp` or `inet6_tls`.' },
+      confirm: { command: rpcCommandFor(node, ':init.get_argument(:proto_dist)'), expect: 'It prints `inet6_tcp` or `inet6_tls`.' },
     };
   } else if (
     family.place &&
     node.release &&
     isShown &&
-    familyOf(node.rpc).value === 'ipv4' &&
+    addressFamilyOf(node.rpc).value === 'ipv4' &&
     !node.rpc.variable('RELEASE_REMOTE_VM_ARGS')
   ) {
     yield {
       id: 'remote-without-proto-dist',
       message: `Only the server gets \`-proto_dist\`, so \`rpc\` and \`remote\` use IPv4 and cannot reach it. Set the flag in \`ERL_AFLAGS\` or \`remote.vm.args.eex\`.`,
       place: family.place,
-      others: related(name.place, 'The node is named after an IPv6 address.'),
+      others: relatedLocation(name.place, 'The node is named after an IPv6 address.'),
     };
   }
 }
 
 /** Reports a fixed distribution port that also applies to `bin/app rpc`, whose second VM on the same host cannot bind it. */
-function* sharedPort(subject: Subject): Iterable<Problem> {
+function* checkSharedPort(subject: CheckContext): Iterable<Problem> {
   const { rpc, ports, release } = subject.node;
   const [min, max] = ['min', 'max'].map((bound) => rpc.flag(`-kernel inet_dist_listen_${bound}`));
   const port = Number(min && literalOf(min.value));
@@ -90,22 +103,22 @@ function* sharedPort(subject: Subject): Iterable<Problem> {
     id: 'fixed-port-shared',
     message: `\`bin/${release.name} rpc\` gets the server's fixed port ${port} too, and fails with \`eaddrinuse\`. Move the flags to \`vm.args.eex\`, or allow a range.`,
     place: min.place,
-    others: related(last, 'The range has only this port.'),
+    others: relatedLocation(last, 'The range has only this port.'),
   };
 }
 
-function* multicast(subject: Subject, dialer: Dialer): Iterable<Problem | Doubt> {
+function* checkMulticast(subject: CheckContext, dialer: DiscoveryDialer): Iterable<Problem | ManualCheck> {
   const { node } = subject;
   const { container } = node;
   const { site } = dialer;
   if (!container || container.platform === 'compose') return;
-  if (!container.withoutMulticast || !container.isSure || !isOn(dialer)) {
+  if (!container.withoutMulticast || !container.isSure || !isDiscoveryEnabled(dialer)) {
     yield {
       id: 'multicast-unknown',
       message:
         'Gossip discovery needs UDP multicast, which most cloud networks and network plugins do not carry between hosts. Nodes on different hosts then never find each other.',
       place: placeOf(site),
-      confirm: { command: rpcOn(node, 'Node.list()'), expect: 'The list includes nodes on other hosts.' },
+      confirm: { command: rpcCommandFor(node, 'Node.list()'), expect: 'The list includes nodes on other hosts.' },
     };
     return;
   }
@@ -114,22 +127,22 @@ function* multicast(subject: Subject, dialer: Dialer): Iterable<Problem | Doubt>
     id: 'no-multicast',
     message: `Gossip discovery needs UDP multicast, which ${isFly ? "Fly.io's private network" : 'a VPC'} does not carry, so no cluster forms. Use \`DNSPoll\` with ${isFly ? `\`${container.names[0]}.internal\`` : 'a Cloud Map name'}.`,
     place: placeOf(site),
-    others: related(container.withoutMulticast, isFly ? 'The app runs on Fly.io.' : 'The tasks use the network of the VPC.'),
+    others: relatedLocation(container.withoutMulticast, isFly ? 'The app runs on Fly.io.' : 'The tasks use the network of the VPC.'),
   };
 }
 
 /** Extracts the app from a Fly.io private DNS name: `shop` from `shop.internal` or `fra.shop.internal`. */
-const flyAppOf = ({ query }: Dialer): string | undefined =>
+const flyAppOf = ({ query }: DiscoveryDialer): string | undefined =>
   /^(?:[\w-]+\.){0,4}([a-z\d-]+)\.internal\.?$/.exec(literalOf(query ?? []) ?? '')?.[1];
 
-function* otherFlyApp(subject: Subject, dialer: Dialer): Iterable<Problem> {
+function* checkFlyAppQuery(subject: CheckContext, dialer: DiscoveryDialer): Iterable<Problem> {
   const { node, dialers, project } = subject;
   const { container, name } = node;
   const { site } = dialer;
   const [own, sought] = [container?.names[0], flyAppOf(dialer)];
-  if (container?.platform !== 'fly' || !container.isSure || !own || !sought || !isOn(dialer)) return;
+  if (container?.platform !== 'fly' || !container.isSure || !own || !sought || !isDiscoveryEnabled(dialer)) return;
   const mayFindOwnApp = site.hasMoreQueries || dialers.some((each) => (flyAppOf(each) ?? own) === own);
-  if (mayFindOwnApp || site.isCustom || !seeksOwnName(node, dialer)) return;
+  if (mayFindOwnApp || site.isCustom || !targetsOwnBasename(node, dialer)) return;
   // Two Fly apps from one repository may cluster on purpose, unless `FLY_APP_NAME` gives their nodes different names.
   const isSibling = project.deploymentFiles.some(
     ({ kind, path, facts }) => kind === 'fly' && flyContainer(path, facts).names[0] === sought,
@@ -139,21 +152,24 @@ function* otherFlyApp(subject: Subject, dialer: Dialer): Iterable<Problem> {
     id: 'other-fly-app',
     message: `Discovery looks up another Fly.io app, \`${sought}\`, so it does not find the nodes of this one. Query \`${own}.internal\`.`,
     place: placeOf(site.options.query ?? site),
-    others: related(container.place, 'The app is named here.'),
+    others: relatedLocation(container.place, 'The app is named here.'),
   };
 }
 
 /** Route 53, and so Cloud Map, returns at most this many records for a multivalue query. */
-const answerLimit = 8;
+const route53RecordLimit = 8;
 
-function* partialAnswer(node: Node, { site, query }: Dialer): Iterable<Doubt> {
+function* checkTruncatedDnsAnswer(node: Node, { site, query }: DiscoveryDialer): Iterable<ManualCheck> {
   const { container } = node;
   const count = container?.replicas?.max;
-  if (container?.platform !== 'ecs' || (count !== undefined && count <= answerLimit)) return;
+  if (container?.platform !== 'ecs' || (count !== undefined && count <= route53RecordLimit)) return;
   yield {
     id: 'partial-dns-answer',
-    message: `Route 53 returns at most ${answerLimit} addresses${count === undefined ? '' : `, and ${count} tasks run`}. This strategy disconnects every node that an answer leaves out, so a larger cluster splits at each poll. Set \`disconnect:\` to a no-op, or use \`dns_cluster\`.`,
+    message: `Route 53 returns at most ${route53RecordLimit} addresses${count === undefined ? '' : `, and ${count} tasks run`}. This strategy disconnects every node that an answer leaves out, so a larger cluster splits at each poll. Set \`disconnect:\` to a no-op, or use \`dns_cluster\`.`,
     place: placeOf(site),
-    confirm: { command: onNode(node, `dig +short ${wordOf(query, 'NAME')}`), expect: 'It prints the address of every task.' },
+    confirm: {
+      command: commandOnNode(node, `dig +short ${shellSafeLiteral(query, 'NAME')}`),
+      expect: 'It prints the address of every task.',
+    },
   };
 }

@@ -1,6 +1,6 @@
 /** Resolves the node name, cookie, network settings and discovery of one release on one platform, each with its source location. */
 
-import { isBeside } from '../../analysis/sources/file-role';
+import { isTestOrScript } from '../../analysis/sources/file-role';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf } from '../../analysis/values/evaluation/value';
 import { originsOf } from '../../analysis/values/origins';
@@ -12,22 +12,22 @@ import { isUnconditional, settingOf } from '../config';
 import { isInProduction } from '../environment';
 import { commandFlags } from '../platforms/shell';
 import {
-  type Hole,
-  holesIn,
   isEmpty,
   isLoopback,
   literalOf,
-  opaque,
+  opaquePart,
   orElse,
+  type SymbolicText,
   splitAtSign,
-  type Text,
+  type UnknownPart,
+  unknownPartsIn,
   type Variable,
   withDefaults,
 } from '../platforms/values';
 import type { ProjectFacts } from '../project';
 import { type Condition, conditionOf } from './conditions';
-import { type DiscoverySite, isOwnDnsCluster, type Written, writtenOf } from './discovery-sites';
-import type { Command, Flag, Launch } from './launch';
+import { type DiscoverySite, isOwnDnsCluster, type SymbolicValue, symbolicValueOf } from './discovery-sites';
+import type { CommandEnvironment, Flag, Launch } from './launch';
 import type { Bounds, CookieSource, HostKind } from './model';
 
 /** A value with its origin, or the reason why it is unknown. A value without a `place` is a default. Becomes a `Fact` in the model. */
@@ -36,8 +36,8 @@ export type Setting<Value> =
   | { readonly value?: undefined; readonly reason: string; readonly place?: Place | undefined };
 
 export interface Name {
-  readonly base: Text;
-  readonly host: Text;
+  readonly base: SymbolicText;
+  readonly host: SymbolicText;
   /** Whether the configured name has no `@host`, so that the VM appends one. */
   readonly isHostImplied?: true;
 }
@@ -54,26 +54,26 @@ export interface Node extends Launch {
   readonly family: Setting<'ipv4' | 'ipv6'>;
   readonly cookie: Setting<CookieSource>;
   /** The cookie's value. It is a secret, and must not be exposed outside this folder. */
-  readonly cookieText: Text;
+  readonly cookieText: SymbolicText;
   readonly epmdPort: Setting<number | 'none'>;
   readonly ports: Setting<Bounds | 'random'>;
   readonly tickTime: Setting<number>;
-  readonly dialers: readonly Dialer[];
+  readonly dialers: readonly DiscoveryDialer[];
 }
 
 /** A discovery site whose options are resolved with one node's environment variables. */
-export interface Dialer {
+export interface DiscoveryDialer {
   readonly site: DiscoverySite;
   readonly finder: Finder;
   readonly enabled: Setting<boolean>;
   /** The display text of the condition under which the discovery runs, if it has one. */
   readonly condition: string | undefined;
-  option(name: string | undefined): Text | undefined;
-  readonly query: Text | undefined;
+  option(name: string | undefined): SymbolicText | undefined;
+  readonly query: SymbolicText | undefined;
   /** The basename to connect to. Undefined if the strategy uses the local node's, or none is configured. */
-  readonly basename: Text | undefined;
+  readonly basename: SymbolicText | undefined;
   /** The form of host that the strategy connects to, such as `<IP address>`. Undefined if the mechanism does not determine it. */
-  readonly host: Hole | undefined;
+  readonly host: UnknownPart | undefined;
 }
 
 export function nodeOf(project: ProjectFacts, launch: Launch, sites: readonly DiscoverySite[]): Node {
@@ -85,17 +85,17 @@ export function nodeOf(project: ProjectFacts, launch: Launch, sites: readonly Di
   const isOverridable =
     !name.place ||
     name.place.path === image?.path ||
-    holesIn(start.lookUp('RELEASE_NODE')).some((hole) => hole.variable === 'RELEASE_NODE');
+    unknownPartsIn(start.lookUp('RELEASE_NODE')).some((hole) => hole.variable === 'RELEASE_NODE');
   const kernel = (key: string, otherwise: number | 'random') => kernelSetting(project, start, key, otherwise);
   const [min, max] = [kernel('inet_dist_listen_min', 'random'), kernel('inet_dist_listen_max', 'random')];
-  const tickCall = callOf(project, 'set_net_ticktime');
+  const tickCall = findSetupCall(project, 'set_net_ticktime');
   const bounds = typeof min.value === 'number' && { min: min.value, max: typeof max.value === 'number' ? max.value : min.value };
   return {
     ...launch,
     name,
     isNameCertain: isPlatformShown || !isOverridable,
     distribution,
-    family: familyOf(start),
+    family: addressFamilyOf(start),
     ...cookieOf(project, launch),
     epmdPort: epmdPortOf(start),
     ports: min.value === undefined ? min : { ...min, value: bounds || 'random' },
@@ -105,8 +105,8 @@ export function nodeOf(project: ProjectFacts, launch: Launch, sites: readonly Di
 }
 
 /** Returns an unknown setting that explains why the text could not be resolved. */
-export function unknownOf(text: Text, place: Place | undefined): Setting<never> {
-  const holes = holesIn(text);
+export function unknownSetting(text: SymbolicText, place: Place | undefined): Setting<never> {
+  const holes = unknownPartsIn(text);
   const unread = holes.find((hole) => hole.unread)?.unread;
   const free = holes.find((hole) => hole.isFree)?.variable;
   const reason = holes.some((hole) => hole.options)
@@ -118,7 +118,7 @@ export function unknownOf(text: Text, place: Place | undefined): Setting<never> 
 }
 
 /** Returns an environment variable's value, or undefined if it is empty or no file sets it. */
-function read(command: Command, name: string): (Partial<Variable> & { readonly value: Text }) | undefined {
+function readVariable(command: CommandEnvironment, name: string): (Partial<Variable> & { readonly value: SymbolicText }) | undefined {
   const value = withDefaults(command.lookUp(name));
   const isUnset = value.every(
     (part) => part === '' || (typeof part !== 'string' && (part.isEmpty || (part.isFree && part.variable === name))),
@@ -126,8 +126,8 @@ function read(command: Command, name: string): (Partial<Variable> & { readonly v
   return isUnset ? undefined : { ...command.variable(name), value };
 }
 
-function parsed<Value>(
-  given: Partial<Variable> & { readonly value: Text },
+function parseSetting<Value>(
+  given: Partial<Variable> & { readonly value: SymbolicText },
   origin: string,
   parse: (text: string) => Value | undefined,
 ): Setting<Value> {
@@ -135,25 +135,27 @@ function parsed<Value>(
   const value = literal === undefined ? undefined : parse(literal.trim());
   if (value !== undefined) return { value, origin, place: given.place };
   return literal === undefined
-    ? unknownOf(given.value, given.place)
+    ? unknownSetting(given.value, given.place)
     : { reason: `${origin} has a value that is not valid`, place: given.place };
 }
 
 const numberIn = (text: string): number | undefined => (/^\d+$/.test(text) ? Number(text) : undefined);
 
-const settingCookie = ['Node.set_cookie/1', ':erlang.set_cookie'];
-const settingUp = ['Node.start', ':net_kernel.start', ...settingCookie, ':net_kernel.set_net_ticktime'];
+const setCookieFunctions = ['Node.set_cookie/1', ':erlang.set_cookie'];
+const distributionSetupFunctions = ['Node.start', ':net_kernel.start', ...setCookieFunctions, ':net_kernel.set_net_ticktime'];
 
-const callsIn = (file: FileFacts): readonly (Place & { readonly name: string })[] =>
-  isBeside(file.path) ? [] : callsTo(file, settingUp).map(({ name, callee }) => ({ name, path: file.path, range: callee }));
+const setupCallsIn = (file: FileFacts): readonly (Place & { readonly name: string })[] =>
+  isTestOrScript(file.path)
+    ? []
+    : callsTo(file, distributionSetupFunctions).map(({ name, callee }) => ({ name, path: file.path, range: callee }));
 
-const callOf = ({ code }: ProjectFacts, name: string): Place | undefined =>
-  code.gather([/Node\.start|net_kernel\.start|set_cookie|set_net_ticktime/], callsIn).find((call) => call.name === name);
+const findSetupCall = ({ code }: ProjectFacts, name: string): Place | undefined =>
+  code.gather([/Node\.start|net_kernel\.start|set_cookie|set_net_ticktime/], setupCallsIn).find((call) => call.name === name);
 
-const ofMixRelease = 'the default of `mix release`';
+const mixReleaseDefaultText = 'the default of `mix release`';
 
 /** Returns a reason why the defaults of `mix release` may not apply, or undefined if they do. */
-function withoutMixRelease({ dependencies }: ProjectFacts, { image, start, script }: Launch): Setting<never> | undefined {
+function whyDefaultsMayNotApply({ dependencies }: ProjectFacts, { image, start, script }: Launch): Setting<never> | undefined {
   const command = image?.facts.commands.find(({ words }) => /\b(?:mix|iex|elixir)\b/.test(words.join(' ')));
   if (image && command && !image.facts.release)
     return { reason: 'the image does not start a release', place: { path: image.path, range: command.range } };
@@ -172,8 +174,8 @@ function nameFlagOf(project: ProjectFacts, launch: Launch): NameFlag | undefined
   const [short, long] = [start.flag('-sname'), start.flag('-name')];
   const flag = short ? { ...short, mode: 'short' as const } : long && { ...long, mode: 'long' as const };
   const isRelease = image?.facts.release || [script, start.argumentsFile].some((file) => file?.path.endsWith('.eex'));
-  if (!flag || !isRelease || mixStart || flag.holder === commandFlags || withoutMixRelease(project, launch)) return flag;
-  const own = literalOf(read(start, 'RELEASE_DISTRIBUTION')?.value ?? ['sname']);
+  if (!flag || !isRelease || mixStart || flag.holder === commandFlags || whyDefaultsMayNotApply(project, launch)) return flag;
+  const own = literalOf(readVariable(start, 'RELEASE_DISTRIBUTION')?.value ?? ['sname']);
   const isFirst = flag.holder === 'ERL_AFLAGS' || flag.holder === 'ELIXIR_ERL_OPTIONS';
   return own === 'none' || (short ? isFirst || own === 'name' : isFirst && own === 'name') ? flag : undefined;
 }
@@ -181,22 +183,22 @@ function nameFlagOf(project: ProjectFacts, launch: Launch): NameFlag | undefined
 function distributionOf(project: ProjectFacts, launch: Launch, flag: NameFlag | undefined): Node['distribution'] {
   if (flag) return { value: flag.mode, origin: flag.mode === 'long' ? '`-name`' : '`-sname`', place: flag.place };
   if (launch.mixStart) {
-    const started = callOf(project, 'start');
+    const started = findSetupCall(project, 'start');
     if (started) return { reason: 'the code starts distribution itself', place: started };
     const unread = launch.start.unreadFlag('-name') ?? launch.start.unreadFlag('-sname');
     return unread ?? { value: 'none', origin: 'Mix starts it without `--name`', place: launch.mixStart };
   }
-  const given = read(launch.start, 'RELEASE_DISTRIBUTION');
-  if (!given) return withoutMixRelease(project, launch) ?? { value: 'short', origin: ofMixRelease };
+  const given = readVariable(launch.start, 'RELEASE_DISTRIBUTION');
+  if (!given) return whyDefaultsMayNotApply(project, launch) ?? { value: 'short', origin: mixReleaseDefaultText };
   const modes = new Map([
     ['name', 'long'],
     ['sname', 'short'],
     ['none', 'none'],
   ] as const);
-  const setting = parsed(given, '`RELEASE_DISTRIBUTION`', (text) => modes.get(text as 'name'));
-  const started = setting.value === 'none' && callOf(project, 'start');
+  const setting = parseSetting(given, '`RELEASE_DISTRIBUTION`', (text) => modes.get(text as 'name'));
+  const started = setting.value === 'none' && findSetupCall(project, 'start');
   if (started) return { reason: 'the code starts distribution itself', place: started };
-  const isDefault = holesIn(launch.start.lookUp('RELEASE_DISTRIBUTION')).some((hole) => hole.fallback);
+  const isDefault = unknownPartsIn(launch.start.lookUp('RELEASE_DISTRIBUTION')).some((hole) => hole.fallback);
   // If the script only defaults to `sname` or `none`, the platform probably overrides it, so the mode is unknown.
   if (!isDefault || setting.value === 'long') return setting;
   const open = { reason: 'the platform may set `RELEASE_DISTRIBUTION`', place: given.place };
@@ -208,27 +210,27 @@ function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distr
   if (distribution.value === 'none') return { ...distribution, value: { base: ['nonode'], host: ['nohost'] } };
   if (distribution.value === undefined && /starts distribution/.test(distribution.reason)) return distribution;
   if (launch.mixStart && distribution.value === undefined) return distribution;
-  const variable = read(start, 'RELEASE_NODE') && { ...start.variable('RELEASE_NODE'), value: start.lookUp('RELEASE_NODE') };
+  const variable = readVariable(start, 'RELEASE_NODE') && { ...start.variable('RELEASE_NODE'), value: start.lookUp('RELEASE_NODE') };
   const given = flag ?? variable;
-  const unknown = given ? undefined : withoutMixRelease(project, launch);
+  const unknown = given ? undefined : whyDefaultsMayNotApply(project, launch);
   if (unknown) return unknown;
   const whole = given?.value ?? start.lookUp('RELEASE_NAME');
   const [first] = whole;
   const text = whole.length === 1 && typeof first === 'object' && first.fallback && !first.unread ? first.fallback : whole;
   const { base, host } = splitAtSign(text);
   // An unknown part of the name may contain the `@`.
-  if (!host && given && holesIn(base).some((hole) => !hole.isEmpty && !hole.isName)) return unknownOf(base, given.place);
-  const [hostname = opaque] = start.lookUp('HOSTNAME');
-  const implied: Text =
+  if (!host && given && unknownPartsIn(base).some((hole) => !hole.isEmpty && !hole.isName)) return unknownSetting(base, given.place);
+  const [hostname = opaquePart] = start.lookUp('HOSTNAME');
+  const implied: SymbolicText =
     distribution.value === 'short'
       ? [hostname]
       : [{ ...(typeof hostname === 'object' && hostname.changes && { changes: true }), label: '<FQDN>', host: 'fqdn', isName: true }];
   const value: Name = { base, host: host ?? implied, ...(!host && { isHostImplied: true }) };
-  if (!given) return release ? { value, origin: ofMixRelease } : { reason: 'did not find the name of a release' };
+  if (!given) return release ? { value, origin: mixReleaseDefaultText } : { reason: 'did not find the name of a release' };
   return { value, origin: flag ? 'a flag of the VM' : '`RELEASE_NODE`', place: given.place };
 }
 
-export function hostKindOf(host: Text): HostKind {
+export function hostKindOf(host: SymbolicText): HostKind {
   const literal = literalOf(host);
   if (literal !== undefined) {
     if (isLoopback(literal)) return 'loopback';
@@ -246,24 +248,26 @@ export function hostKindOf(host: Text): HostKind {
   return parts.every((part) => (typeof part === 'string' ? /^[\w-]+$/.test(part) : part.host === 'hostname')) ? 'hostname' : 'unknown';
 }
 
-export function familyOf(command: Command): Node['family'] {
+export function addressFamilyOf(command: CommandEnvironment): Node['family'] {
   const flag = command.flag('-proto_dist');
   if (flag)
-    return parsed(flag, '`-proto_dist`', (text) => (/^inet6_/.test(text) ? 'ipv6' : /^inet_(?:tcp|tls)$/.test(text) ? 'ipv4' : undefined));
+    return parseSetting(flag, '`-proto_dist`', (text) =>
+      /^inet6_/.test(text) ? 'ipv6' : /^inet_(?:tcp|tls)$/.test(text) ? 'ipv4' : undefined,
+    );
   return command.unreadFlag('-proto_dist') ?? { value: 'ipv4', origin: 'the default of Erlang' };
 }
 
 /** Returns the value that each `set_cookie` call sets. It is unknown if the call is conditional or targets another node. */
-const cookiesIn = (file: FileFacts): readonly { readonly written: Written }[] =>
-  (isBeside(file.path) ? [] : callsTo(file, settingCookie)).map((call) => {
+const cookiesIn = (file: FileFacts): readonly { readonly written: SymbolicValue }[] =>
+  (isTestOrScript(file.path) ? [] : callsTo(file, setCookieFunctions)).map((call) => {
     const [cookie, node] = [...call.args].reverse();
     const isOwn = !node || originsOf(file, node).some(({ kind }) => kind === 'this-node');
-    return { written: cookie && isOwn && !conditionOf(file, call) ? writtenOf(evaluate(file, cookie)) : [{}] };
+    return { written: cookie && isOwn && !conditionOf(file, call) ? symbolicValueOf(evaluate(file, cookie)) : [{}] };
   });
 
-function cookieInCode(project: ProjectFacts, start: Command, place: Place): Node['cookie'] {
+function cookieInCode(project: ProjectFacts, start: CommandEnvironment, place: Place): Node['cookie'] {
   const [value, ...others] = project.code.gather([/set_cookie/], cookiesIn).map(({ written }) => {
-    const text = resolve(project, start, written);
+    const text = resolveSymbolicValue(project, start, written);
     if ([...written, ...text].some((part) => typeof part !== 'string' && part.variable)) return 'variable';
     return literalOf(text) ? 'literal' : undefined;
   });
@@ -273,18 +277,18 @@ function cookieInCode(project: ProjectFacts, start: Command, place: Place): Node
 }
 
 function cookieOf(project: ProjectFacts, { start, release, container, script }: Launch): Pick<Node, 'cookie' | 'cookieText'> {
-  const call = callOf(project, 'set_cookie');
-  if (call) return { cookie: cookieInCode(project, start, call), cookieText: [opaque] };
+  const call = findSetupCall(project, 'set_cookie');
+  if (call) return { cookie: cookieInCode(project, start, call), cookieText: [opaquePart] };
   const flag = start.flag('-setcookie');
-  const given = (project.dependencies.has('distillery') ? flag : undefined) ?? read(start, 'RELEASE_COOKIE') ?? flag;
+  const given = (project.dependencies.has('distillery') ? flag : undefined) ?? readVariable(start, 'RELEASE_COOKIE') ?? flag;
   if (given) {
-    const holes = holesIn(given.value).filter((hole) => !hole.isEmpty);
+    const holes = unknownPartsIn(given.value).filter((hole) => !hole.isEmpty);
     const secret = holes.find((hole) => hole.isSecret)?.unread;
     const value = secret ? 'secret' : holes.length === 0 ? 'literal' : 'variable';
     const cookieText = given === flag ? given.value : start.lookUp('RELEASE_COOKIE');
     const origin = secret?.reason ?? (given === flag ? '`-setcookie`' : '`RELEASE_COOKIE`');
     return {
-      cookie: given.place ? { value, origin, place: given.place } : unknownOf(given.value, undefined),
+      cookie: given.place ? { value, origin, place: given.place } : unknownSetting(given.value, undefined),
       cookieText,
     };
   }
@@ -295,7 +299,7 @@ function cookieOf(project: ProjectFacts, { start, release, container, script }: 
       origin: '`cookie:` of the release',
       place: { path: 'mix.exs', range },
     } as const;
-    return { cookie, cookieText: [value ?? opaque] };
+    return { cookie, cookieText: [value ?? opaquePart] };
   }
   const distillery = script ? undefined : project.dependencies.get('distillery');
   const cookie: Node['cookie'] = distillery
@@ -305,64 +309,64 @@ function cookieOf(project: ProjectFacts, { start, release, container, script }: 
       : container?.isSure
         ? { value: 'build', origin: 'did not find `RELEASE_COOKIE`' }
         : { reason: 'did not find `RELEASE_COOKIE`, but the platform may set it' };
-  return { cookie, cookieText: [opaque] };
+  return { cookie, cookieText: [opaquePart] };
 }
 
-function epmdPortOf(start: Command): Node['epmdPort'] {
+function epmdPortOf(start: CommandEnvironment): Node['epmdPort'] {
   const flag = start.flag('-start_epmd');
   if (flag && literalOf(flag.value) === 'false') return { value: 'none', origin: '`-start_epmd false`', place: flag.place };
-  const given = read(start, 'ERL_EPMD_PORT');
-  return given ? parsed(given, '`ERL_EPMD_PORT`', numberIn) : { value: 4369, origin: 'the default of Erlang' };
+  const given = readVariable(start, 'ERL_EPMD_PORT');
+  return given ? parseSetting(given, '`ERL_EPMD_PORT`', numberIn) : { value: 4369, origin: 'the default of Erlang' };
 }
 
 function kernelSetting<Otherwise>(
   { config }: ProjectFacts,
-  start: Command,
+  start: CommandEnvironment,
   key: string,
   otherwise: Otherwise,
 ): Setting<number | Otherwise> {
   const name = `-kernel ${key}`;
   const flag = start.flag(name) ?? (key.startsWith('inet_dist') ? start.flag('-erl_epmd_port') : undefined);
-  if (flag) return parsed(flag, 'a flag of the VM', numberIn);
+  if (flag) return parseSetting(flag, 'a flag of the VM', numberIn);
   const entry = settingOf(config, 'kernel', [key]);
   if (entry) {
     const place = { path: entry.path, range: entry.range };
-    return entry.evaluated.kind === 'number' ? { value: entry.evaluated.value, origin: `\`${key}\``, place } : unknownOf([], place);
+    return entry.evaluated.kind === 'number' ? { value: entry.evaluated.value, origin: `\`${key}\``, place } : unknownSetting([], place);
   }
   return start.unreadFlag(name) ?? { value: otherwise, origin: 'the default of Erlang' };
 }
 
 /** Resolves a symbolic value, using the project's config and one node's environment variables. */
-export function resolve(project: ProjectFacts, start: Command, written: Written, depth = 0): Text {
-  return written.flatMap((part): Text => {
+export function resolveSymbolicValue(project: ProjectFacts, start: CommandEnvironment, written: SymbolicValue, depth = 0): SymbolicText {
+  return written.flatMap((part): SymbolicText => {
     if (typeof part === 'string') return [part];
     const { variable, setting, fallback } = part;
-    const otherwise = resolve(project, start, fallback ?? [], depth + 1);
+    const otherwise = resolveSymbolicValue(project, start, fallback ?? [], depth + 1);
     if (variable !== undefined)
       return orElse(
         start.lookUp(variable),
         otherwise.length > 0 ? otherwise : start.lookUp(variable).filter((each) => typeof each !== 'string' && each.isEmpty),
       );
-    if (!setting || depth > 4) return [opaque];
+    if (!setting || depth > 4) return [opaquePart];
     const [app, key] = setting;
     const entries = project.config.filter((each) => (app === '' || each.app === app) && each.keys.at(-1) === key && isInProduction(each));
     const entry = entries.at(-1);
-    if (!entry) return key === 'dns_cluster_query' ? start.lookUp('DNS_CLUSTER_QUERY') : otherwise.length > 0 ? otherwise : [opaque];
+    if (!entry) return key === 'dns_cluster_query' ? start.lookUp('DNS_CLUSTER_QUERY') : otherwise.length > 0 ? otherwise : [opaquePart];
     // A literal that is set under a condition, other than the one selecting the Mix environment, may not apply.
     const isConditional = !isUnconditional(entry);
-    if (isConditional && textOf(entry.evaluated) !== undefined) return [opaque];
-    const value = resolve(project, start, writtenOf(entry.evaluated), depth + 1);
-    if (key === 'dns_cluster_query' && value.includes(opaque) && start.variable('DNS_CLUSTER_QUERY'))
+    if (isConditional && textOf(entry.evaluated) !== undefined) return [opaquePart];
+    const value = resolveSymbolicValue(project, start, symbolicValueOf(entry.evaluated), depth + 1);
+    if (key === 'dns_cluster_query' && value.includes(opaquePart) && start.variable('DNS_CLUSTER_QUERY'))
       return start.lookUp('DNS_CLUSTER_QUERY');
     return otherwise.length > 0 ? orElse(value, otherwise) : value;
   });
 }
 
-function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite): Dialer {
+function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite): DiscoveryDialer {
   const finder = finders.get(site.module) ?? (isOwnDnsCluster(site.module) ? ownDnsCluster : otherStrategy);
-  const option = (name: string | undefined): Text | undefined => {
+  const option = (name: string | undefined): SymbolicText | undefined => {
     const given = name !== undefined && Object.hasOwn(site.options, name) ? site.options[name] : undefined;
-    return given && resolve(project, start, given.value);
+    return given && resolveSymbolicValue(project, start, given.value);
   };
   const query = option(finder.query);
   const condition = site.condition && conditionText(site.condition, start);
@@ -380,7 +384,7 @@ function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite)
 }
 
 /** Describes the condition, and what this deployment sets its environment variable to. */
-function conditionText({ text, variable }: Condition, start: Command): string {
+function conditionText({ text, variable }: Condition, start: CommandEnvironment): string {
   if (!variable) return text;
   const { name, fallback, isCompared } = variable;
   const given = start.variable(name);
@@ -389,19 +393,28 @@ function conditionText({ text, variable }: Condition, start: Command): string {
   return `${text} (did not find a value for ${code(name)}${isCompared && fallback ? `, which defaults to ${code(fallback)}` : ''})`;
 }
 
-function enabledOf(site: DiscoverySite, query: Text | undefined, place: Place, condition: string | undefined): Dialer['enabled'] {
+function enabledOf(
+  site: DiscoverySite,
+  query: SymbolicText | undefined,
+  place: Place,
+  condition: string | undefined,
+): DiscoveryDialer['enabled'] {
   if (site.isSwitched) return { reason: condition ?? 'a variable of the environment switches it on', place };
   if (site.isConditional) return { reason: condition ?? 'a condition in the code selects it', place };
   const on = { value: true, origin: 'it is configured for production', place };
-  if (site.topology || !site.options.query) return site.isOpen && !site.topology ? unknownOf([], place) : on;
+  if (site.topology || !site.options.query) return site.isOpen && !site.topology ? unknownSetting([], place) : on;
   const empty = isEmpty(query ?? []);
-  if (empty === undefined) return unknownOf(query ?? [], place);
-  const variable = holesIn(query ?? [])[0]?.variable;
+  if (empty === undefined) return unknownSetting(query ?? [], place);
+  const variable = unknownPartsIn(query ?? [])[0]?.variable;
   return empty ? { value: false, origin: variable ? `did not find a value for \`${variable}\`` : 'it has no query', place } : on;
 }
 
-function hostOf({ isCustom, isOpen }: DiscoverySite, { mechanism, byAddress }: Finder, mode: Text | undefined): Hole | undefined {
-  const chosen = mechanism === 'kubernetes-api' && (mode || isOpen) ? literalOf(withDefaults(mode ?? [opaque])) : 'ip';
+function hostOf(
+  { isCustom, isOpen }: DiscoverySite,
+  { mechanism, byAddress }: Finder,
+  mode: SymbolicText | undefined,
+): UnknownPart | undefined {
+  const chosen = mechanism === 'kubernetes-api' && (mode || isOpen) ? literalOf(withDefaults(mode ?? [opaquePart])) : 'ip';
   if (isCustom || chosen === undefined) return undefined;
   if (mechanism === 'dns-srv' || chosen === 'hostname') return { label: '<pod>.<service>.<namespace>.svc.cluster.local', host: 'fqdn' };
   if (chosen === 'dns') return { label: '<pod IP with dashes>.<namespace>.pod.cluster.local', host: 'fqdn' };

@@ -1,7 +1,15 @@
 /** Finds code that needs other nodes before the application can finish booting or pass a readiness probe. */
 
-import { type CallSite, callSiteOf, callSitesInFunction, placeOf, runsElsewhere, stepAt, stepsIn } from '../../analysis/calls/call-graph';
-import { byFunction, someWay } from '../../analysis/solver/ways';
+import {
+  type CallSite,
+  callSiteOf,
+  callSitesInFunction,
+  placeOf,
+  runsInOtherProcess,
+  stepAt,
+  stepsIn,
+} from '../../analysis/calls/call-graph';
+import { projectCallersByFunction, someCallPath } from '../../analysis/solver/call-paths';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import type { Code } from '../../analysis/summaries/project-code';
 import { bodiesOf, branchEndsOf, definitionsOf, localCallsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
@@ -38,12 +46,12 @@ import { httpServers } from '../../libraries/phoenix';
 import type { Place } from '../../text/positions';
 import type { ProjectFacts } from '../project';
 
-const listsNodes = /Node\.list|erlang\.nodes/;
+const nodeListPattern = /Node\.list|erlang\.nodes/;
 
 /** If the expression is the list or count of visible nodes, returns that count on an isolated node. Otherwise returns undefined. */
-function countAlone(file: FileFacts, e: Expr): number | undefined {
+function countWhenIsolated(file: FileFacts, e: Expr): number | undefined {
   if (e.kind === 'binary' && e.operator === '+' && e.right.kind === 'integer') {
-    const count = countAlone(file, e.left);
+    const count = countWhenIsolated(file, e.left);
     return count === undefined ? undefined : e.right.value + count;
   }
   const nodes = originsOf(file, e).filter((origin) => origin.kind === 'nodes');
@@ -52,8 +60,8 @@ function countAlone(file: FileFacts, e: Expr): number | undefined {
 }
 
 /** Whether a comparison tests for more nodes than an isolated node sees. */
-function asksForMore(file: FileFacts, { operator, left, right }: Binary): boolean {
-  const alone = /^(?:[<>]=?|[=!]==?)$/.test(operator) ? countAlone(file, left) : undefined;
+function comparisonNeedsPeers(file: FileFacts, { operator, left, right }: Binary): boolean {
+  const alone = /^(?:[<>]=?|[=!]==?)$/.test(operator) ? countWhenIsolated(file, left) : undefined;
   if (alone === undefined) return false;
   const given = evaluate(file, right);
   const wanted = given.kind === 'unknown' ? (given.fallback ?? given) : given;
@@ -61,10 +69,10 @@ function asksForMore(file: FileFacts, { operator, left, right }: Binary): boolea
 }
 
 function testsPeers(file: FileFacts, e: Expr): boolean {
-  if (e.kind === 'binary') return asksForMore(file, e);
+  if (e.kind === 'binary') return comparisonNeedsPeers(file, e);
   const list = e.kind === 'case' && e.clauses.some(({ patterns }) => isEmptyList(patterns[0])) ? e.subject : undefined;
   const tested = e.kind === 'call' && /^Enum\.(?:empty|any)\?$/.test(calledName(e)) && e.args.length === 1 ? e.args[0] : list;
-  return tested !== undefined && countAlone(file, tested) === 0;
+  return tested !== undefined && countWhenIsolated(file, tested) === 0;
 }
 
 const conditionsOf = (e: Expr): readonly Expr[] =>
@@ -73,14 +81,14 @@ const conditionsOf = (e: Expr): readonly Expr[] =>
 const isFailure = (e: Expr): boolean => /^(?:false|error|not_ready|unhealthy|service_unavailable)$/.test(atomOrTagOf(e) ?? '');
 
 /** The inputs of a success condition. `test` locates a check for peers in the same file. */
-interface Verdict {
+interface SuccessInputs {
   readonly test: Place | undefined;
   /** The called functions, to be followed into other files. */
   readonly calls: readonly string[];
 }
 
 /** Collects the conditions required for success. Skips `or`, where either side may suffice, and data that is only reported. */
-function verdictOf(file: FileFacts, start: readonly Expr[]): Verdict {
+function successInputsOf(file: FileFacts, start: readonly Expr[]): SuccessInputs {
   const parts = [
     ...reachedFrom(start, (e): readonly Expr[] => {
       if (e.kind === 'binary') return /^(?:and|&&|==)$/.test(e.operator) ? [e.left, e.right] : [];
@@ -95,10 +103,11 @@ function verdictOf(file: FileFacts, start: readonly Expr[]): Verdict {
   return { test: test && { path: file.path, range: test.range }, calls: parts.map(calledName).filter((name) => /^[A-Z]/.test(name)) };
 }
 
-const verdictsIn = (file: FileFacts) => functionsIn(file).map((def) => ({ name: fullNameOf(def), ...verdictOf(file, bodiesOf(def)) }));
+const successInputsIn = (file: FileFacts) =>
+  functionsIn(file).map((def) => ({ name: fullNameOf(def), ...successInputsOf(file, bodiesOf(def)) }));
 
-function testBehind(code: Code, verdict: Verdict): Place | undefined {
-  const further = (name: string) => (code.mayReach(name, listsNodes, 3) ? gatherNamed(code, name, verdictsIn) : []);
+function findPeerTest(code: Code, verdict: SuccessInputs): Place | undefined {
+  const further = (name: string) => (code.mayReach(name, nodeListPattern, 3) ? gatherNamed(code, name, successInputsIn) : []);
   const names = reachedFrom(verdict.calls, (name) => further(name).flatMap(({ calls }) => calls));
   return verdict.test ?? [...names].flatMap(further).find(({ test }) => test)?.test;
 }
@@ -106,7 +115,7 @@ function testBehind(code: Code, verdict: Verdict): Place | undefined {
 const lastSegment = (path: string): string => (path.split('?')[0] ?? '').replace(/\/$/, '').replace(/^.*\//, '');
 
 /** Finds branches that respond with HTTP 503, along with the paths in their route or function head. */
-const refusalsIn = (file: FileFacts) =>
+const unavailableResponsesIn = (file: FileFacts) =>
   collect(file.exprs, (e) => {
     if (!isAtom(e, 'service_unavailable') && !(e.kind === 'integer' && e.value === 503)) return [];
     const around = [...ancestorsOf(file, e)];
@@ -120,7 +129,7 @@ const refusalsIn = (file: FileFacts) =>
       module: moduleOf(file, e)?.name ?? '',
       name: clause?.def.name,
       paths: paths.map(lastSegment),
-      ...verdictOf(file, [branch, ...conditionsOf(branch)]),
+      ...successInputsOf(file, [branch, ...conditionsOf(branch)]),
     };
   });
 
@@ -137,22 +146,22 @@ const routesIn = (file: FileFacts) =>
 export function peerTestAt({ code }: ProjectFacts, probed: string): Place | undefined {
   const path = lastSegment(probed);
   const routes = code.gather([`${path}"`, /\b(?:get|forward)[ (]"\//], routesIn).filter((route) => route.path === path);
-  const refusals = code.gather([/\b503\b|service_unavailable/], refusalsIn).filter(({ paths, module, name }) => {
+  const refusals = code.gather([/\b503\b|service_unavailable/], unavailableResponsesIn).filter(({ paths, module, name }) => {
     if (paths.length > 0) return paths.includes(path);
     return routes.some((route) => `.${module}`.endsWith(`.${route.module}`) && route.name === name);
   });
-  return refusals.flatMap((refusal) => testBehind(code, refusal) ?? [])[0];
+  return refusals.flatMap((refusal) => findPeerTest(code, refusal) ?? [])[0];
 }
 
-const stopsStart = (e: Expr): boolean => atomOrTagOf(e) === 'stop' || /^(?:Kernel\.(?:raise|exit)|System\.halt)$/.test(calledName(e));
+const abortsStartup = (e: Expr): boolean => atomOrTagOf(e) === 'stop' || /^(?:Kernel\.(?:raise|exit)|System\.halt)$/.test(calledName(e));
 
 /** Finds calls that block forever or crash while the node has no peers. */
-const waitsIn = (file: FileFacts) => {
+const peerWaitsIn = (file: FileFacts) => {
   const forTables = callsTo(file, [waitForTables]).filter((call) => {
     const [parent] = ancestorsOf(file, call);
     const timeout = call.args[1] && evaluate(file, call.args[1]);
     const isRequired =
-      parent?.kind === 'case' ? resultsOf(parent).some(stopsStart) : parent?.kind === 'match' && isAtom(parent.pattern, 'ok');
+      parent?.kind === 'case' ? resultsOf(parent).some(abortsStartup) : parent?.kind === 'match' && isAtom(parent.pattern, 'ok');
     return (timeout?.kind === 'atom' && timeout.value === 'infinity') || isRequired;
   });
   const forNodes = functionsIn(file).flatMap((def) => {
@@ -163,7 +172,7 @@ const waitsIn = (file: FileFacts) => {
       def.clauses.some((clause) => callsIn(file, clause).some(({ name }) => /_time$|_now$/.test(name)));
     if (again.length === 0 || givesUp || !def.clauses.some((clause) => /sleep|receive/.test(textOf(file, clause.clause.range)))) return [];
     const branches = def.clauses.flatMap((clause) => exprsIn(file, clause)).filter((e) => conditionsOf(e).length > 0);
-    return verdictOf(file, [...branches, ...branches.flatMap(conditionsOf)]).test ? again.slice(0, 1) : [];
+    return successInputsOf(file, [...branches, ...branches.flatMap(conditionsOf)]).test ? again.slice(0, 1) : [];
   });
   const forEvent = callsTo(file, [':net_kernel.monitor_nodes']).filter((call) =>
     statementsAfter(file, statementOf(file, call))
@@ -179,7 +188,7 @@ const waitsIn = (file: FileFacts) => {
 };
 
 /** Whether Mnesia may wait for a table copy on another node, with nothing like `force_load_table` to end the wait. */
-function awaitsCopies(code: Code): boolean {
+function mayAwaitRemoteTables(code: Code): boolean {
   const has = (words: RegExp): boolean => code.filesWith([/[Mm]nesia/, words]).length > 0;
   return (
     !has(/force_load_table|set_master_nodes|delete_schema/) && (!has(/create_table/) || has(/add_table_copy|extra_db_nodes|Node\.list/))
@@ -187,7 +196,7 @@ function awaitsCopies(code: Code): boolean {
 }
 
 /** Whether an HTTP server starts before this child or one of its supervisors. */
-function followsServer({ children, code }: ProjectFacts, module: string): boolean {
+function startsAfterHttpServer({ children, code }: ProjectFacts, module: string): boolean {
   const serves = (name: string): boolean =>
     httpServers.test(name) || (code.defines(name) && stepsIn(code, name).some(({ calls }) => httpServers.test(calls)));
   const above = reachedFrom(children.get(module) ?? [], ({ supervisor }) => children.get(supervisor ?? '') ?? []);
@@ -203,17 +212,18 @@ export function bootWaitOf(project: ProjectFacts, hasDisk: boolean): Place | und
   const blocksBoot = ({ function: fn, at }: CallSite): boolean =>
     fn.callback === 'Application.start/2'
       ? !fn.steps.slice(0, at).some(({ calls }) => calls === 'Supervisor.start_link')
-      : /^(?:init|start_link)$/.test(fn.name) && children.has(fn.module) && !followsServer(project, fn.module);
+      : /^(?:init|start_link)$/.test(fn.name) && children.has(fn.module) && !startsAfterHttpServer(project, fn.module);
   const sites = code
-    .gather([/wait_for_tables|Node\.list|erlang\.nodes|nodeup/, /wait_for_tables|sleep|receive/], waitsIn)
-    .filter(({ isForTables }) => !isForTables || (hasDisk && awaitsCopies(code)))
+    .gather([/wait_for_tables|Node\.list|erlang\.nodes|nodeup/, /wait_for_tables|sleep|receive/], peerWaitsIn)
+    .filter(({ isForTables }) => !isForTables || (hasDisk && mayAwaitRemoteTables(code)))
     .flatMap(({ within, start }) =>
       code
         .functionsNamed(within)
         .flatMap(callSitesInFunction)
         .filter((site) => placeOf(site).range.start === start),
     );
-  const stopAt = (site: CallSite) => !runsElsewhere(stepAt(site)) && (blocksBoot(site) || (site.function.callback ? false : undefined));
-  const found = sites.find((site) => someWay(site, { ...byFunction(code), stopAt }).found);
+  const stopAt = (site: CallSite) =>
+    !runsInOtherProcess(stepAt(site)) && (blocksBoot(site) || (site.function.callback ? false : undefined));
+  const found = sites.find((site) => someCallPath(site, { ...projectCallersByFunction(code), stopAt }).found);
   return found && placeOf(found);
 }

@@ -1,10 +1,10 @@
 /** Result types and helpers shared by the cluster formation checks. */
 
 import type { Place, TextEdit } from '../../text/positions';
-import { holesIn, literalOf, show, type Text } from '../platforms/values';
+import { displayText, literalOf, type SymbolicText, unknownPartsIn } from '../platforms/values';
 import type { ProjectFacts } from '../project';
 import type { Check, ContradictionId } from './model';
-import type { Dialer, Node } from './node';
+import type { DiscoveryDialer, Node } from './node';
 
 /** A misconfiguration that the files prove. Becomes a `Contradiction` in the model. */
 export interface Problem {
@@ -16,28 +16,29 @@ export interface Problem {
   readonly fix?: { readonly title: string; readonly edits: readonly (Place & TextEdit)[] };
 }
 
-export type Doubt = Omit<Check, 'place' | 'deployments'> & { readonly place: Place };
+export type ManualCheck = Omit<Check, 'place' | 'deployments'> & { readonly place: Place };
 
-export interface Subject {
+export interface CheckContext {
   readonly project: ProjectFacts;
   readonly node: Node;
   /** The nodes of the same environment and platform, this one included. */
   readonly peers: readonly Node[];
   /** The discoveries that apply to this node and are not disabled. */
-  readonly configured: readonly Dialer[];
+  readonly configured: readonly DiscoveryDialer[];
   /** The subset of `configured` that a supervisor starts and that can work on the node's platform. */
-  readonly dialers: readonly Dialer[];
+  readonly dialers: readonly DiscoveryDialer[];
 }
 
-export type Test = (subject: Subject) => Iterable<Problem | Doubt>;
+export type FormationChecker = (subject: CheckContext) => Iterable<Problem | ManualCheck>;
 
 export const placeOf = ({ path, range }: Place): Place => ({ path, range });
 
-export const related = (place: Place | undefined, message: string): Problem['others'] => (place ? [{ ...placeOf(place), message }] : []);
+export const relatedLocation = (place: Place | undefined, message: string): Problem['others'] =>
+  place ? [{ ...placeOf(place), message }] : [];
 
 /** The first match in a file, or in a range of it. If the pattern ends with a group, the result is only that part. */
 export function matchIn(
-  { project }: Subject,
+  { project }: CheckContext,
   { path, range }: Pick<Place, 'path'> & Partial<Place>,
   pattern: RegExp | string,
 ): Place | undefined {
@@ -48,9 +49,9 @@ export function matchIn(
   return { path, range: { start: end - (match.at(-1)?.length ?? 0), end } };
 }
 
-export const isOn = ({ enabled }: Dialer): boolean => enabled.value === true;
+export const isDiscoveryEnabled = ({ enabled }: DiscoveryDialer): boolean => enabled.value === true;
 
-export const hasSeveral = ({ container }: Node): boolean => (container?.replicas?.max ?? container?.replicas?.min ?? 0) > 1;
+export const hasSeveralReplicas = ({ container }: Node): boolean => (container?.replicas?.max ?? container?.replicas?.min ?? 0) > 1;
 
 export function isOneOff(container: Node['container']): boolean {
   const command = container?.command?.words.join(' ') ?? '';
@@ -58,23 +59,23 @@ export function isOneOff(container: Node['container']): boolean {
 }
 
 /** Whether every unknown part has an identifying label, such as a variable name, so that texts can be compared by their display form. */
-export const isComparable = (text: Text): boolean =>
-  holesIn(text).every((hole) => !hole.unread && !hole.options && (hole.variable ?? hole.isName ?? hole.changes));
+export const isComparable = (text: SymbolicText): boolean =>
+  unknownPartsIn(text).every((hole) => !hole.unread && !hole.options && (hole.variable ?? hole.isName ?? hole.changes));
 
 /** Whether two names differ only in case, in `-` versus `_`, or by a suffix such as `_web`. */
-export function isNearly(name: string, wanted: string): boolean {
+export function isSimilarName(name: string, wanted: string): boolean {
   const [short = '', long = ''] = [name, wanted].map((each) => each.toLowerCase().replaceAll('-', '_')).sort((a, b) => a.length - b.length);
   return short === long || long.startsWith(`${short}_`);
 }
 
 /** Whether discovery looks for nodes like this one, not for those of another application. */
-export function seeksOwnName({ name }: Node, { basename, finder }: Dialer): boolean {
+export function targetsOwnBasename({ name }: Node, { basename, finder }: DiscoveryDialer): boolean {
   if (!basename) return finder.basename === undefined;
-  return name.value !== undefined && isComparable(basename) && show(name.value.base) === show(basename);
+  return name.value !== undefined && isComparable(basename) && displayText(name.value.base) === displayText(basename);
 }
 
 /** Wraps a shell command so that it runs in the node's container, for example with `kubectl exec`. */
-export function onNode({ container }: Node, command: string): string {
+export function commandOnNode({ container }: Node, command: string): string {
   const name = container?.names.find((each) => /^[\w.-]+$/.test(each)) ?? 'NAME';
   if (container?.platform === 'kubernetes') return `kubectl exec POD -- ${command}`;
   if (container?.platform === 'compose') return `docker compose exec ${name} ${command}`;
@@ -82,11 +83,11 @@ export function onNode({ container }: Node, command: string): string {
 }
 
 /** Returns a shell command that prints the value of an Elixir expression on the running node. */
-export const rpcOn = (node: Node, code: string): string =>
-  onNode(node, `${node.container?.platform === 'fly' ? '/app/' : ''}bin/${node.release?.name ?? 'APP'} rpc 'IO.inspect(${code})'`);
+export const rpcCommandFor = (node: Node, code: string): string =>
+  commandOnNode(node, `${node.container?.platform === 'fly' ? '/app/' : ''}bin/${node.release?.name ?? 'APP'} rpc 'IO.inspect(${code})'`);
 
 /** Returns the text if it is a literal that needs no shell quoting, and the placeholder otherwise. */
-export function wordOf(text: Text | undefined, placeholder: string): string {
+export function shellSafeLiteral(text: SymbolicText | undefined, placeholder: string): string {
   const literal = text && literalOf(text);
   return literal !== undefined && /^\w[\w.,=/-]*$/.test(literal) ? literal : placeholder;
 }

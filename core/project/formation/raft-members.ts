@@ -5,9 +5,9 @@ import { membership } from '../../libraries/ra';
 import { settingOf } from '../config';
 import { nodeListsInCode } from '../contribution';
 import { hostKindOf } from './node';
-import { type Doubt, placeOf, rpcOn, type Subject } from './problem';
+import { type CheckContext, type ManualCheck, placeOf, rpcCommandFor } from './problem';
 
-export function* testRaftMembers({ project, node, dialers }: Subject): Iterable<Doubt> {
+export function* checkRaftMembers({ project, node, dialers }: CheckContext): Iterable<ManualCheck> {
   const isByAddress = dialers.every(({ host, site }) => host && host.host !== 'fqdn' && !site.isCustom);
   if (!dialers[0] || !isByAddress || !project.dependencies.has('ra') || !membership.forming.some(project.code.mayCall)) return;
   const configured = project.config.flatMap((entry) => {
@@ -23,7 +23,7 @@ export function* testRaftMembers({ project, node, dialers }: Subject): Iterable<
       id: 'raft-members-not-discovered',
       message: `Raft members such as \`${nodes[0]}\` have host names, but \`${dialers[0].site.module}\` only finds nodes that are named after their IP address. Give the nodes stable names, and discover them by name.`,
       place,
-      confirm: { command: rpcOn(node, '[node() | Node.list()]'), expect: 'It lists every member.' },
+      confirm: { command: rpcCommandFor(node, '[node() | Node.list()]'), expect: 'It lists every member.' },
     };
   }
 }

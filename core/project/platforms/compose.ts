@@ -1,20 +1,31 @@
 /** Reads the services of Docker Compose files as containers. */
 import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
-import { at, countOf, type Data, documentsOf, entriesAt, isTemplated, itemsAt, merged, textAt, textsAt } from './documents';
-import { interpolate, readEnvFile, type Text, type Unread, unreadHole, type Variable } from './values';
+import {
+  countOf,
+  type DocumentNode,
+  documentsOf,
+  entriesAt,
+  isTemplated,
+  itemsAt,
+  mergeDocuments,
+  nodeAtPath,
+  textAt,
+  textsAt,
+} from './documents';
+import { interpolate, readEnvFile, type SymbolicText, type UnreadSource, unreadPart, type Variable } from './values';
 import { type Container, environmentIn, type Files, resolvePath, variablesIn } from './workload';
 
-export const isCompose = (root: Data): boolean => at(root, 'services') !== undefined && !at(root, 'apiVersion');
+export const isCompose = (root: DocumentNode): boolean => nodeAtPath(root, 'services') !== undefined && !nodeAtPath(root, 'apiVersion');
 
-export const replicaCountsOf = (service: Data): readonly Data[] =>
-  [at(service, 'deploy', 'replicas'), at(service, 'scale')].flatMap((each) => each ?? []);
+export const replicaCountsOf = (service: DocumentNode): readonly DocumentNode[] =>
+  [nodeAtPath(service, 'deploy', 'replicas'), nodeAtPath(service, 'scale')].flatMap((each) => each ?? []);
 
 /**
  * `folder` is the name of the project directory. An override file such as `compose.prod.yaml` is merged onto the `compose.yaml` beside it.
  */
 export function composeContainers(files: Files, folder: string): readonly Container[] {
-  const roots = new Map<string, Data>();
+  const roots = new Map<string, DocumentNode>();
   for (const [path, text] of files) {
     const root = /^["']?services["']?:/m.test(text) ? documentsOf(path, text).roots.find(isCompose) : undefined;
     if (root) roots.set(path, root);
@@ -24,27 +35,27 @@ export function composeContainers(files: Files, folder: string): readonly Contai
   return [...roots].flatMap(([path, root]) => {
     if (extended.has(path)) return [];
     return entriesAt(root, 'services').map(([name, service]) => {
-      const base = baseOf(path) === path ? undefined : at(roots.get(baseOf(path)), 'services', name);
-      const place = at(root, 'services')?.keys?.get(name) ?? service.place;
+      const base = baseOf(path) === path ? undefined : nodeAtPath(roots.get(baseOf(path)), 'services', name);
+      const place = nodeAtPath(root, 'services')?.keys?.get(name) ?? service.place;
       return containerOf(files, folder, name, place, base ? [base, service] : [service]);
     });
   });
 }
 
-const wordsOf = (command: Data | undefined): readonly string[] =>
+const wordsOf = (command: DocumentNode | undefined): readonly string[] =>
   (command?.items ? textsAt(command) : ['sh', '-c', textAt(command) ?? '']).map((word) => word.replaceAll('$$', '$'));
 
-function containerOf(files: Files, folder: string, name: string, place: Place, layers: readonly Data[]): Container {
-  const service = layers.reduce((base, over) => merged(base, over, false));
+function containerOf(files: Files, folder: string, name: string, place: Place, layers: readonly DocumentNode[]): Container {
+  const service = layers.reduce((base, over) => mergeDocuments(base, over, false));
   const directory = directoryOf(place.path);
-  const build = at(service, 'build');
+  const build = nodeAtPath(service, 'build');
   const context = resolvePath(directory, textAt(build) ?? textAt(build, 'context') ?? '.');
   const dockerfile = resolvePath(context, textAt(build, 'dockerfile') ?? 'Dockerfile');
   const isHere = (path: string): boolean => path === '' || (path.startsWith('../') && path.endsWith(`/${folder}`));
   const isAbove = /^[./]*$/.test(context) && !isHere(context);
   const image = textAt(service, 'image');
-  const entrypoint = at(service, 'entrypoint');
-  const command = at(service, 'command') ?? entrypoint;
+  const entrypoint = nodeAtPath(service, 'entrypoint');
+  const command = nodeAtPath(service, 'command') ?? entrypoint;
   const words = wordsOf(command);
   // An image with Elixir and no release is for development, unless the service starts a named node.
   const runsNode = /\b(?:mix|distillery\.)[^\n]{0,200}?\brelease\b/.test(files.get(dockerfile) ?? '') || / --s?name /.test(words.join(' '));
@@ -78,11 +89,11 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
   };
 }
 
-function environmentOf(files: Files, directory: string, layers: readonly Data[]): Pick<Container, 'variables' | 'unread'> {
+function environmentOf(files: Files, directory: string, layers: readonly DocumentNode[]): Pick<Container, 'variables' | 'unread'> {
   const variables = new Map<string, Variable>();
-  let unread: Unread | undefined;
+  let unread: UnreadSource | undefined;
   for (const service of layers) {
-    const [listed, parent] = [at(service, 'env_file'), at(service, 'extends')];
+    const [listed, parent] = [nodeAtPath(service, 'env_file'), nodeAtPath(service, 'extends')];
     if (parent) unread = { reason: 'the service that it extends may set it', place: parent.place };
     for (const reference of listed?.items ?? (listed ? [listed] : [])) {
       const written = textAt(reference) ?? textAt(reference, 'path') ?? '';
@@ -91,10 +102,10 @@ function environmentOf(files: Files, directory: string, layers: readonly Data[])
       for (const [name, variable] of readEnvFile(path, files.get(path) ?? '')) variables.set(name, variable);
     }
   }
-  for (const written of layers.flatMap((service) => at(service, 'environment') ?? [])) {
+  for (const written of layers.flatMap((service) => nodeAtPath(service, 'environment') ?? [])) {
     for (const { name, value, place } of variablesIn(written, files.get(written.place.path))) {
       variables.set(name, {
-        value: interpolated(textAt(value) ?? `$${name}`, place),
+        value: interpolateComposeValue(textAt(value) ?? `$${name}`, place),
         place,
       });
     }
@@ -102,7 +113,7 @@ function environmentOf(files: Files, directory: string, layers: readonly Data[])
   return { variables, ...(unread && { unread }) };
 }
 
-const interpolated = (text: string, place: Place): Text =>
+const interpolateComposeValue = (text: string, place: Place): SymbolicText =>
   interpolate(text, /\$\$|\$\{[^}]{0,500}\}|\$\w+|\uE000+/g, ([whole]) =>
-    whole === '$$' ? ['$'] : [{ ...unreadHole('it comes from the shell that runs Compose', place), isSet: true }],
+    whole === '$$' ? ['$'] : [{ ...unreadPart('it comes from the shell that runs Compose', place), isSet: true }],
   );

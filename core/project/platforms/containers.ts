@@ -1,15 +1,15 @@
 /** Finds the containers that run the project, in the deployment files of all supported platforms. */
 import { groupBy } from '../../elixir/facts';
 import { directoryOf } from '../../text/paths';
-import { isForTrial } from '../manifests';
+import { isDevOrSamplePath } from '../manifests';
 import type { TextFile } from '../text-files';
 import { composeContainers } from './compose';
 import { ecsContainers } from './ecs';
 import { flyContainer } from './fly';
 import { chartsIn, helmBundles } from './helm';
-import { containersOf, plainBundles, resourcesOfFile } from './kubernetes';
+import { containersOf, rawManifestBundles, resourcesOfFile } from './kubernetes';
 import { kustomizeBundles } from './kustomize';
-import { type Container, type Files, isCalled, ownContainers, runsElixir } from './workload';
+import { type Container, containerHasName, type Files, ownContainers, runsElixir } from './workload';
 
 export interface OwnContainer extends Container {
   /** Whether the container definitely runs this project in production. */
@@ -32,7 +32,7 @@ export function samplesIn(texts: readonly TextFile[], names: readonly string[], 
   return [...folders.values()]
     .slice(0, 20)
     .flatMap((files) => containersIn([...files, ...images], names, folder, () => false))
-    .filter((each) => each.isSure || each.isBuiltHere || runsElixir(each) || names.some((name) => isCalled(each, name)))
+    .filter((each) => each.isSure || each.isBuiltHere || runsElixir(each) || names.some((name) => containerHasName(each, name)))
     .map((each) => ({ ...each, environment: `the sample ${each.place.path}` }));
 }
 
@@ -43,7 +43,7 @@ export function containersIn(
   texts: readonly TextFile[],
   names: readonly string[],
   folder: string,
-  isSkipped = isForTrial,
+  isSkipped = isDevOrSamplePath,
 ): readonly OwnContainer[] {
   const all = filesOf(texts.filter(({ kind }) => /^(?:yaml|template|ecs|env|image)$/.test(kind)));
   const charts = chartsIn(all);
@@ -54,7 +54,7 @@ export function containersIn(
   const kubernetes = [
     ...charts.filter((chart) => !isSkipped(chart)).flatMap((chart) => helmBundles(all, chart)),
     ...[...bundles].flatMap(([path, bundle]) => (isSkipped(path) ? [] : [bundle])),
-    ...plainBundles(filesOf([...production, ...json].filter(({ path }) => !used.has(path)))),
+    ...rawManifestBundles(filesOf([...production, ...json].filter(({ path }) => !used.has(path)))),
   ].flatMap(containersOf);
   const fly = texts.filter(({ path, kind, facts }) => kind === 'fly' && !facts.error && !isSkipped(path));
   const platforms = [

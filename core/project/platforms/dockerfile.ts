@@ -3,7 +3,7 @@ import { Arg, DockerfileParser, Env, From, type Instruction, Keyword, type Prope
 import { lineStarts, type Range } from '../../text/positions';
 import { type ReadProblem, syntaxError } from '../../text/problem';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
-import { interpolate, opaque, type Text } from './values';
+import { interpolate, opaquePart, type SymbolicText } from './values';
 
 export interface ImageFacts {
   readonly settings: readonly ReleaseSetting[];
@@ -26,7 +26,7 @@ export interface ImageFacts {
 
 export interface ImageVariable {
   readonly name: string;
-  readonly value: Text;
+  readonly value: SymbolicText;
   readonly range: Range;
 }
 
@@ -79,7 +79,7 @@ export function readDockerfile(text: string): ImageFacts {
     const written = from.getImageRange();
     if (!written) return;
     const range = rangeOf(written);
-    const base = substituted(joined(range), defaults);
+    const base = substituteBuildArgs(joined(range), defaults);
     const version = versionsOf(base);
     if (version) versions.push({ ...version, range });
     stage = { base, shell: defaultShell, ...stages.get(base.toLowerCase()), inheritsCmd: true };
@@ -95,18 +95,18 @@ export function readDockerfile(text: string): ImageFacts {
     const { start, end } = rangeOf(written);
     const raw = joined({ start, end });
     if (/^(?:"(?:[^"\\]|\\.)*|'[^']*)$/.test(raw) && !raw.endsWith(raw[0] ?? '')) error ??= syntaxError(start, 'missing closing quote');
-    else if (isArgument) defaults.set(name, substituted(value, defaults));
+    else if (isArgument) defaults.set(name, substituteBuildArgs(value, defaults));
     else {
       const quote = /^(["']).*\1$/.test(raw) ? 1 : 0;
       const [range, valueRange] = [rangeOf(property.getRange()), { start: start + quote, end: end - quote }];
       if (isReleaseVariable(name)) settings.push(...variableSettings(name, value, range, code, valueRange));
-      const variable = { name, value: /^'.*\$|\\\$/.test(raw) ? [opaque] : expanded(value), range };
+      const variable = { name, value: /^'.*\$|\\\$/.test(raw) ? [opaquePart] : expanded(value), range };
       if ((stage.variables?.length ?? 0) < 500) stage.variables = [...(stage.variables ?? []), variable];
     }
   }
 
   /** Expands variables in an `ENV` value. Docker does this at build time, so a variable set only at run time expands to nothing. */
-  function expanded(value: string): Text {
+  function expanded(value: string): SymbolicText {
     return interpolate(value, /\$(?:(\w+)|\{(\w+)([^\w}][^}]{0,200})?\})/g, ([, plain, braced, modifier]) => {
       const variable = plain ?? braced ?? '';
       if (modifier !== undefined || argumentNames.has(variable)) return [{ label: `\${${variable}}`, isSet: true }];
@@ -180,7 +180,7 @@ function execForm(line: string): readonly string[] | undefined {
   }
 }
 
-function substituted(text: string, values: ReadonlyMap<string, string>): string {
+function substituteBuildArgs(text: string, values: ReadonlyMap<string, string>): string {
   const result = text.replace(/\$(?:(\w+)|\{(\w+)(?::?-([^}]{0,200}))?\})/g, (whole, plain, braced, otherwise) => {
     return values.get(plain ?? braced) ?? otherwise ?? whole;
   });

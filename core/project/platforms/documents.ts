@@ -4,59 +4,60 @@ import { limits } from '../../text/limits';
 import type { Place, Range } from '../../text/positions';
 import type { ReadProblem } from '../../text/problem';
 import { readDocuments, type YamlTree } from '../../text/yaml';
-import { interpolate, type Text, unknownMark, unreadHole } from './values';
+import { interpolate, type SymbolicText, unknownMark, unreadPart } from './values';
 
-export interface Data {
+export interface DocumentNode {
   /** The node's location. For a scalar it excludes quotes and the block scalar header. */
   readonly place: Place;
   /** The node's range, including quotes. */
   readonly outer: Range;
   /** Text supplied by a template or by a tag such as `!Ref` is replaced with `unknownMark`. */
   readonly scalar?: string | number | boolean;
-  readonly entries?: ReadonlyMap<string, Data>;
+  readonly entries?: ReadonlyMap<string, DocumentNode>;
   readonly keys?: ReadonlyMap<string, Place>;
-  readonly items?: readonly Data[];
+  readonly items?: readonly DocumentNode[];
 }
 
 export interface Documents {
-  readonly roots: readonly Data[];
+  readonly roots: readonly DocumentNode[];
   /** Why the text, or one of its documents, was not read. */
   readonly error?: ReadProblem;
 }
 
 /** The maximum length of a YAML file to parse. Large YAML takes seconds, where other formats take milliseconds. */
-export const textLimit = limits.manifest.most;
+export const maxYamlLength = limits.manifest.most;
 
-export const at = (data: Data | undefined, ...path: readonly string[]): Data | undefined =>
+export const nodeAtPath = (data: DocumentNode | undefined, ...path: readonly string[]): DocumentNode | undefined =>
   path.reduce((node, key) => node?.entries?.get(key), data);
 
-export const itemsAt = (data: Data | undefined, ...path: readonly string[]): readonly Data[] => at(data, ...path)?.items ?? [];
+export const itemsAt = (data: DocumentNode | undefined, ...path: readonly string[]): readonly DocumentNode[] =>
+  nodeAtPath(data, ...path)?.items ?? [];
 
-export const entriesAt = (data: Data | undefined, ...path: readonly string[]): readonly (readonly [string, Data])[] => [
-  ...(at(data, ...path)?.entries ?? []),
+export const entriesAt = (data: DocumentNode | undefined, ...path: readonly string[]): readonly (readonly [string, DocumentNode])[] => [
+  ...(nodeAtPath(data, ...path)?.entries ?? []),
 ];
 
-export function textAt(data: Data | undefined, ...path: readonly string[]): string | undefined {
-  const scalar = at(data, ...path)?.scalar;
+export function textAt(data: DocumentNode | undefined, ...path: readonly string[]): string | undefined {
+  const scalar = nodeAtPath(data, ...path)?.scalar;
   return scalar === undefined ? undefined : String(scalar);
 }
 
-export const textsAt = (data: Data | undefined, ...path: readonly string[]): readonly string[] =>
+export const textsAt = (data: DocumentNode | undefined, ...path: readonly string[]): readonly string[] =>
   itemsAt(data, ...path).flatMap((item) => textAt(item) ?? []);
 
 /** Returns the scalar as a non-negative integer, whether quoted or not, or undefined if it is not one. */
-export const countOf = (data: Data | undefined): number | undefined =>
+export const countOf = (data: DocumentNode | undefined): number | undefined =>
   /^\d+$/.test(textAt(data) ?? '') ? Number(data?.scalar) : undefined;
 
 /** Whether a template or `envsubst` supplies part of the text. */
 export const isTemplated = (text: string): boolean => text.includes(unknownMark) || text.includes('$');
 
 /** Converts a scalar to symbolic text, with an unknown part for each template expression. */
-export const templated = (text: string, place: Place): Text =>
-  interpolate(text, /\uE000+/g, () => [unreadHole('a template fills it in', place)]);
+export const textWithTemplateHoles = (text: string, place: Place): SymbolicText =>
+  interpolate(text, /\uE000+/g, () => [unreadPart('a template fills it in', place)]);
 
 /** Returns the location of a mapping entry, from its key to the end of its value. */
-export function entryPlace(key: Place | undefined, value: Data): Place {
+export function entryPlace(key: Place | undefined, value: DocumentNode): Place {
   const { path } = value.place;
   const isBeside = key?.path === path && key.range.start <= value.outer.start;
   return { path, range: { start: isBeside ? key.range.start : value.outer.start, end: value.outer.end } };
@@ -66,7 +67,7 @@ const cache = new Map<string, Documents>();
 
 /** Parses a file, with caching. Templates are not rendered: a `{{ … }}` alone on its line is dropped, and an inline one becomes unknown. */
 export function documentsOf(path: string, text: string): Documents {
-  if (text.length > textLimit) return { roots: [] };
+  if (text.length > maxYamlLength) return { roots: [] };
   const key = `${path}\n${text}`;
   const documents = cache.get(key) ?? parseDocuments(text.includes('{{') ? withoutTemplates(text) : text, (range) => ({ path, range }));
   if (cache.size >= 1000) cache.clear();
@@ -83,17 +84,17 @@ function withoutTemplates(text: string): string {
 
 /** `locate` maps a range of the text to the file that it comes from. */
 export function parseDocuments(text: string, locate: (range: Range) => Place): Documents {
-  const roots: Data[] = [];
+  const roots: DocumentNode[] = [];
   const error = readDocuments(text, (tree) => {
     if (tree.root) roots.push(dataOf(tree, tree.root, text, locate));
   });
   return { roots, ...(error && { error }) };
 }
 
-function dataOf(tree: YamlTree, root: Node, text: string, locate: (range: Range) => Place): Data {
+function dataOf(tree: YamlTree, root: Node, text: string, locate: (range: Range) => Place): DocumentNode {
   // Cache converted nodes, because YAML aliases can make a node shared or cyclic.
-  const known = new Map<Node, Data>();
-  function convert(node: Node): Data {
+  const known = new Map<Node, DocumentNode>();
+  function convert(node: Node): DocumentNode {
     const before = known.get(node);
     if (before) return before;
     const [start = 0, last = 0] = node.range ?? [];
@@ -107,8 +108,8 @@ function dataOf(tree: YamlTree, root: Node, text: string, locate: (range: Range)
       const isValue = typeof scalar === 'string' || typeof scalar === 'number' || typeof scalar === 'boolean';
       return { place: locate({ start: start + quote + header, end: end - quote }), outer: whole.range, ...(isValue && { scalar }) };
     }
-    const [entries, keys, items] = [new Map<string, Data>(), new Map<string, Place>(), [] as Data[]];
-    const data: Data = { place: whole, outer: whole.range, ...(isMap(node) ? { entries, keys } : { items }) };
+    const [entries, keys, items] = [new Map<string, DocumentNode>(), new Map<string, Place>(), [] as DocumentNode[]];
+    const data: DocumentNode = { place: whole, outer: whole.range, ...(isMap(node) ? { entries, keys } : { items }) };
     known.set(node, data);
     for (const [name, { key, value }] of tree.entries(node)) {
       const { place, outer } = convert(key);
@@ -122,26 +123,26 @@ function dataOf(tree: YamlTree, root: Node, text: string, locate: (range: Range)
 }
 
 /** Mappings merge key by key, and lists of named mappings by name if `byName`. Anything else in `over` replaces what `base` has. */
-export function merged(base: Data | undefined, over: Data, byName: boolean, depth = 0): Data {
+export function mergeDocuments(base: DocumentNode | undefined, over: DocumentNode, byName: boolean, depth = 0): DocumentNode {
   if (depth > 12) return over;
   if (base?.entries && over.entries) {
     const entries = new Map(base.entries);
-    for (const [key, value] of over.entries) entries.set(key, merged(entries.get(key), value, byName, depth + 1));
+    for (const [key, value] of over.entries) entries.set(key, mergeDocuments(entries.get(key), value, byName, depth + 1));
     return { ...base, entries, keys: new Map([...(base.keys ?? []), ...(over.keys ?? [])]) };
   }
-  if (!byName || !base?.items || !over.items?.every((item) => at(item, 'name'))) return over;
+  if (!byName || !base?.items || !over.items?.every((item) => nodeAtPath(item, 'name'))) return over;
   const [before, after] = [base.items, over.items].map((items) => new Map(items.map((item) => [textAt(item, 'name'), item])));
   // As in Kustomize, the items of the patch come first.
   const patched = over.items
     .filter((item) => textAt(item, '$patch') !== 'delete')
-    .map((item) => merged(before?.get(textAt(item, 'name')), item, byName, depth + 1));
+    .map((item) => mergeDocuments(before?.get(textAt(item, 'name')), item, byName, depth + 1));
   return { ...base, items: [...patched, ...base.items.filter((item) => !after?.has(textAt(item, 'name')))] };
 }
 
 /** Returns a copy of the tree with `value` set at the key path. */
-export function withValue(data: Data | undefined, path: readonly string[], value: Data): Data {
+export function withValue(data: DocumentNode | undefined, path: readonly string[], value: DocumentNode): DocumentNode {
   const [key, ...rest] = path;
   if (key === undefined) return value;
-  const entries = new Map(data?.entries).set(key, withValue(at(data, key), rest, value));
+  const entries = new Map(data?.entries).set(key, withValue(nodeAtPath(data, key), rest, value));
   return { place: value.place, outer: value.outer, ...data, entries };
 }

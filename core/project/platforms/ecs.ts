@@ -1,14 +1,24 @@
 /** Reads containers from ECS task definitions and services, in JSON or CloudFormation. */
-import { at, countOf, type Data, documentsOf, entriesAt, entryPlace, templated, textAt, textsAt } from './documents';
+import {
+  countOf,
+  type DocumentNode,
+  documentsOf,
+  entriesAt,
+  entryPlace,
+  nodeAtPath,
+  textAt,
+  textsAt,
+  textWithTemplateHoles,
+} from './documents';
 import { secretOf, unknownMark, type Variable } from './values';
 import { type Container, environmentIn, type Files, variablesIn } from './workload';
 
 /** Looks up a key in both spellings: `desiredCount` in the ECS API, `DesiredCount` in CloudFormation. */
-const field = (data: Data | undefined, key: string): Data | undefined =>
-  at(data, key) ?? at(data, key.charAt(0).toUpperCase() + key.slice(1));
+const field = (data: DocumentNode | undefined, key: string): DocumentNode | undefined =>
+  nodeAtPath(data, key) ?? nodeAtPath(data, key.charAt(0).toUpperCase() + key.slice(1));
 
 export function ecsContainers(files: Files): readonly Container[] {
-  const definitions: { readonly name: string; readonly data: Data }[] = [];
+  const definitions: { readonly name: string; readonly data: DocumentNode }[] = [];
   const services: typeof definitions = [];
   for (const [path, text] of files) {
     if (!/containerDefinitions|desiredCount|AWS::ECS::/i.test(text)) continue;
@@ -16,15 +26,15 @@ export function ecsContainers(files: Files): readonly Container[] {
       const resources = entriesAt(root, 'Resources').filter(([, resource]) => textAt(resource, 'Type')?.startsWith('AWS::ECS::'));
       for (const [name, data] of [
         ['', root] as const,
-        ['', at(root, 'taskDefinition')] as const,
-        ...resources.map(([id, each]) => [id, at(each, 'Properties')] as const),
+        ['', nodeAtPath(root, 'taskDefinition')] as const,
+        ...resources.map(([id, each]) => [id, nodeAtPath(each, 'Properties')] as const),
       ]) {
         if (data && field(data, 'containerDefinitions')) definitions.push({ name, data });
         else if (data && field(data, 'desiredCount')) services.push({ name, data });
       }
     }
   }
-  const runs = (service: Data, { name, data }: (typeof definitions)[number]): boolean => {
+  const runs = (service: DocumentNode, { name, data }: (typeof definitions)[number]): boolean => {
     const reference = field(service, 'taskDefinition');
     const { path, range } = reference?.place ?? service.place;
     const words: readonly string[] = reference
@@ -52,11 +62,11 @@ export function ecsContainers(files: Files): readonly Container[] {
   ];
 }
 
-function containerOf(definition: Data, container: Data, service: Data | undefined): Container {
+function containerOf(definition: DocumentNode, container: DocumentNode, service: DocumentNode | undefined): Container {
   const variables = new Map<string, Variable>();
   for (const { name, value, place } of variablesIn(field(container, 'environment'))) {
     const text = (textAt(value) ?? unknownMark).replace(/\$\{[^}]{0,200}\}|<[\w-]{1,50}>/g, unknownMark);
-    variables.set(name, { value: templated(text, place), place });
+    variables.set(name, { value: textWithTemplateHoles(text, place), place });
   }
   for (const { name, place } of variablesIn(field(container, 'secrets')))
     variables.set(name, secretOf('a secret of the task definition', place));

@@ -6,7 +6,7 @@ import type { Range } from '../../text/positions';
 import { nestedTooDeeply, syntaxError } from '../../text/problem';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
 import { flyAddress } from './shell-words';
-import { type Hole, holesIn, type Text, type Variable } from './values';
+import { type SymbolicText, type UnknownPart, unknownPartsIn, type Variable } from './values';
 import { type Container, environmentIn, resolvePath } from './workload';
 import type { DeploymentFacts, Workload } from './yaml';
 
@@ -16,7 +16,7 @@ interface Entry {
   readonly pair: AST.TOMLKeyValue;
 }
 
-const counts = /^(?:(?:http_service|services)\.min_machines_running|(?:vm|scale)\.count)$/;
+const machineCountKeys = /^(?:(?:http_service|services)\.min_machines_running|(?:vm|scale)\.count)$/;
 
 export interface FlyFacts extends DeploymentFacts {
   /** All string values with their dotted paths, plus `kill_timeout` converted to a string. The path of an array item ends in `[]`. */
@@ -44,7 +44,7 @@ export function readFly(text: string): FlyFacts {
     }
     if (value.type !== 'TOMLValue') continue;
     const [start, end] = value.range;
-    if (value.kind === 'integer' && value.value >= 0 && counts.test(path))
+    if (value.kind === 'integer' && value.value >= 0 && machineCountKeys.test(path))
       workloads.push({ count: value.value, kind: 'fly', images: [], range: { start, end }, ...named });
     if (value.kind === 'integer' && path.endsWith('kill_timeout'))
       strings.push({ path, value: String(value.value), range: { start: pair.range[0], end }, valueRange: { start, end } });
@@ -62,13 +62,15 @@ export function readFly(text: string): FlyFacts {
 }
 
 /** The environment variables that Fly.io sets on every machine. */
-export const flyVariables: ReadonlyMap<string, Text> = new Map<string, Text>([
+export const flyVariables: ReadonlyMap<string, SymbolicText> = new Map<string, SymbolicText>([
   ['FLY_PRIVATE_IP', [flyAddress]],
-  ...['APP_NAME', 'MACHINE_ID', 'ALLOC_ID', 'REGION', 'PROCESS_GROUP', 'IMAGE_REF', 'MACHINE_VERSION'].map((suffix): [string, Text] => {
-    const variable = `FLY_${suffix}`;
-    const hole: Hole = { label: `\${${variable}}`, variable, isSet: true, ...(/IMAGE|VERSION/.test(suffix) && { changes: true }) };
-    return [variable, [suffix === 'IMAGE_REF' ? { ...hole, hasDot: true } : hole]];
-  }),
+  ...['APP_NAME', 'MACHINE_ID', 'ALLOC_ID', 'REGION', 'PROCESS_GROUP', 'IMAGE_REF', 'MACHINE_VERSION'].map(
+    (suffix): [string, SymbolicText] => {
+      const variable = `FLY_${suffix}`;
+      const hole: UnknownPart = { label: `\${${variable}}`, variable, isSet: true, ...(/IMAGE|VERSION/.test(suffix) && { changes: true }) };
+      return [variable, [suffix === 'IMAGE_REF' ? { ...hole, hasDot: true } : hole]];
+    },
+  ),
 ]);
 
 export function flyContainer(path: string, { strings = [], workloads }: FlyFacts): Container {
@@ -80,7 +82,7 @@ export function flyContainer(path: string, { strings = [], workloads }: FlyFacts
   if (image) {
     const current = { text: image.value, place: { path, range: image.range } };
     variables.set('FLY_IMAGE_REF', {
-      value: holesIn(flyVariables.get('FLY_IMAGE_REF') ?? []).map((hole) => ({ ...hole, current })),
+      value: unknownPartsIn(flyVariables.get('FLY_IMAGE_REF') ?? []).map((hole) => ({ ...hole, current })),
       place,
     });
   }

@@ -1,17 +1,17 @@
 /** Interprets the subset of Go templates and Sprig that Helm charts commonly use. Anything unsupported renders as `unknownMark`. */
 import type { Place } from '../../text/positions';
-import { type Data, textAt } from './documents';
+import { type DocumentNode, textAt } from './documents';
 import { unknownMark } from './values';
 
 /** A fragment of rendered output. If `isVerbatim`, its text equals the source text at `place`. */
-export interface Piece {
+export interface OutputPiece {
   readonly text: string;
   readonly place: Place;
   readonly isVerbatim?: true;
 }
 
 type Node =
-  | { readonly kind: 'text'; readonly piece: Piece }
+  | { readonly kind: 'text'; readonly piece: OutputPiece }
   | {
       readonly kind: 'action';
       readonly words: readonly string[];
@@ -23,9 +23,9 @@ type Node =
 type Action = Extract<Node, { kind: 'action' }>;
 
 /** A template value. `pieces` preserves the source locations of text returned by `include`. */
-type Value = (Data & { readonly pieces?: readonly Piece[] }) | undefined;
+type Value = (DocumentNode & { readonly pieces?: readonly OutputPiece[] }) | undefined;
 
-const words = /"(?:[^"\\]|\\.){0,2000}"|`[^`]{0,2000}`|:?=|[()|,]|[^\s()|,"`=:]+/g;
+const tokenPattern = /"(?:[^"\\]|\\.){0,2000}"|`[^`]{0,2000}`|:?=|[()|,]|[^\s()|,"`=:]+/g;
 
 export function parseTemplate(path: string, text: string): readonly Node[] {
   const top: Node[] = [];
@@ -44,7 +44,7 @@ export function parseTemplate(path: string, text: string): readonly Node[] {
     addText(start, text[start + 2] === '-');
     [at, trims] = [end, text[end - 3] === '-'];
     if (isComment) continue;
-    let all: readonly string[] = text.slice(start + (text[start + 2] === '-' ? 3 : 2), end - (trims ? 3 : 2)).match(words) ?? [];
+    let all: readonly string[] = text.slice(start + (text[start + 2] === '-' ? 3 : 2), end - (trims ? 3 : 2)).match(tokenPattern) ?? [];
     const isChained = all[0] === 'else';
     if (isChained) [into, all] = [open.at(-1)?.action.otherwise ?? into, all.slice(1)];
     if (all[0] === 'end') {
@@ -68,18 +68,18 @@ export const definitionsIn = (nodes: readonly Node[]): readonly (readonly [strin
     node.kind === 'action' && node.words[0] === 'define' ? [[node.words[1]?.slice(1, -1) ?? '', node.body] as const] : [],
   );
 
-export interface Rendered {
-  readonly pieces: readonly Piece[];
+export interface RenderResult {
+  readonly pieces: readonly OutputPiece[];
   /** The locations of actions that could not be evaluated, or that read an empty `env` value which may be set at install time. */
   readonly gaps: readonly Place[];
 }
 
-export function render(template: readonly Node[], root: Data, definitions: ReadonlyMap<string, readonly Node[]>): Rendered {
+export function render(template: readonly Node[], root: DocumentNode, definitions: ReadonlyMap<string, readonly Node[]>): RenderResult {
   const gaps: Place[] = [];
   let steps = 20_000;
 
-  function run(nodes: readonly Node[], dot: Value, variables: Map<string, Value>, depth: number): readonly Piece[] {
-    return nodes.flatMap((node): readonly Piece[] => {
+  function run(nodes: readonly Node[], dot: Value, variables: Map<string, Value>, depth: number): readonly OutputPiece[] {
+    return nodes.flatMap((node): readonly OutputPiece[] => {
       if (node.kind === 'text') return [node.piece];
       const { place, body, otherwise } = node;
       const [keyword = '', ...rest] = node.words;
@@ -106,7 +106,7 @@ export function render(template: readonly Node[], root: Data, definitions: Reado
     });
   }
 
-  function gap(place: Place): readonly Piece[] {
+  function gap(place: Place): readonly OutputPiece[] {
     gaps.push(place);
     return [];
   }
@@ -139,7 +139,7 @@ export function render(template: readonly Node[], root: Data, definitions: Reado
     const nodes = isIncluded ? definitions.get(textAt(first) ?? '') : undefined;
     const inline = name === 'tpl' && first ? parseTemplate(place.path, textAt(first) ?? '') : undefined;
     const included = nodes ?? inline;
-    if (!included) return functionOf(name, args, place);
+    if (!included) return callBuiltin(name, args, place);
     const pieces = run(included, second, new Map([['$', second]]), depth + 1);
     return fromPieces(inline ? pieces.map(({ text }) => ({ text, place: first?.place ?? place })) : pieces, place);
   }
@@ -154,25 +154,25 @@ interface Scope {
   readonly place: Place;
 }
 
-const scalarAt = (place: Place, scalar: string | number | boolean): Data => ({ place, outer: place.range, scalar });
+const scalarAt = (place: Place, scalar: string | number | boolean): DocumentNode => ({ place, outer: place.range, scalar });
 
-function fromPieces(pieces: readonly Piece[], place: Place): Value {
+function fromPieces(pieces: readonly OutputPiece[], place: Place): Value {
   const text = pieces.map((piece) => piece.text).join('');
   return text.length > 50_000 ? scalarAt(place, unknownMark) : { ...scalarAt(place, text), pieces };
 }
 
-const piecesOf = (value: Value, place: Place): readonly Piece[] =>
+const piecesOf = (value: Value, place: Place): readonly OutputPiece[] =>
   value?.pieces ?? [{ text: textAt(value) ?? '', place: value?.place ?? place }];
 
 const isTrue = (value: Value): boolean => Boolean(value?.scalar) || (value?.entries?.size ?? value?.items?.length ?? 0) > 0;
 
-function functionOf(name: string, args: readonly Value[], place: Place): Value {
+function callBuiltin(name: string, args: readonly Value[], place: Place): Value {
   const [first, second] = args;
   const last = args.at(-1);
   const [a = '', b = '', c = ''] = args.map((arg) => textAt(arg) ?? '');
   const made = (scalar: string | boolean, from = last): Value => fromPieces([{ text: String(scalar), place: from?.place ?? place }], place);
   const truth = (holds: boolean): Value => scalarAt(place, args.some((arg) => arg?.scalar === unknownMark) ? unknownMark : holds);
-  const plain = (text: string): Piece => ({ text, place });
+  const plain = (text: string): OutputPiece => ({ text, place });
   switch (name) {
     case 'default':
       return isTrue(second) ? second : first;
@@ -210,7 +210,7 @@ function functionOf(name: string, args: readonly Value[], place: Place): Value {
     case 'indent':
     case 'nindent': {
       const margin = ' '.repeat(Math.min(Math.max(Number(a) || 0, 0), 100));
-      const lines = piecesOf(second, place).flatMap((piece) => indented(piece, margin));
+      const lines = piecesOf(second, place).flatMap((piece) => indentPiece(piece, margin));
       return fromPieces([plain(name === 'nindent' ? `\n${margin}` : margin), ...lines], place);
     }
     case 'printf': {
@@ -233,7 +233,7 @@ function functionOf(name: string, args: readonly Value[], place: Place): Value {
   }
 }
 
-function indented(piece: Piece, margin: string): readonly Piece[] {
+function indentPiece(piece: OutputPiece, margin: string): readonly OutputPiece[] {
   let { start } = piece.place.range;
   return piece.text.split(/(?<=\n)/).flatMap((text) => {
     const range = { start, end: (start += text.length) };
@@ -243,7 +243,7 @@ function indented(piece: Piece, margin: string): readonly Piece[] {
 }
 
 /** Serialises a value as block-style YAML, so that the output can continue a list or mapping in the template. */
-function yamlOf(value: Value, margin: string, place: Place, budget: { left: number }): readonly Piece[] {
+function yamlOf(value: Value, margin: string, place: Place, budget: { left: number }): readonly OutputPiece[] {
   if (budget.left-- < 0 || margin.length > 40) return [{ text: unknownMark, place }];
   const children = [
     ...[...(value?.entries ?? [])].map(([key, child]) => ({ head: `${JSON.stringify(key)}:`, child })),

@@ -1,21 +1,21 @@
 /** Renders Helm charts to Kubernetes resources, like `helm template`, once per values file. */
 import { directoryOf } from '../../text/paths';
 import { lineAt, type Place, type Range } from '../../text/positions';
-import { isForTrial } from '../manifests';
-import { at, type Data, documentsOf, merged, parseDocuments, textLimit, withValue } from './documents';
-import { definitionsIn, type Piece, parseTemplate, render } from './go-template';
+import { isDevOrSamplePath } from '../manifests';
+import { type DocumentNode, documentsOf, maxYamlLength, mergeDocuments, nodeAtPath, parseDocuments, withValue } from './documents';
+import { definitionsIn, type OutputPiece, parseTemplate, render } from './go-template';
 import { podTemplateOf, resourcesIn } from './kubernetes';
 import { unknownMark } from './values';
-import type { Bundle, Files } from './workload';
+import type { Files, ResourceBundle } from './workload';
 
 /** The directories of the charts, with a closing `/` unless empty. */
 export const chartsIn = (files: Files): readonly string[] =>
   [...files.keys()].filter((path) => /(?:^|\/)Chart\.yaml$/.test(path)).map((path) => path.slice(0, -'Chart.yaml'.length));
 
-const cache = new Map<string, readonly Bundle[]>();
+const cache = new Map<string, readonly ResourceBundle[]>();
 
-export function helmBundles(files: Files, chart: string): readonly Bundle[] {
-  const own = new Map([...files].filter(([path, text]) => path.startsWith(chart) && text.length <= textLimit));
+export function helmBundles(files: Files, chart: string): readonly ResourceBundle[] {
+  const own = new Map([...files].filter(([path, text]) => path.startsWith(chart) && text.length <= maxYamlLength));
   // Cache by file contents: the project is rebuilt after every edit, and building this key is cheaper than rendering.
   const key = JSON.stringify([chart, ...own]);
   const bundles = cache.get(key) ?? renderChart(own, chart);
@@ -24,8 +24,8 @@ export function helmBundles(files: Files, chart: string): readonly Bundle[] {
   return bundles;
 }
 
-function renderChart(files: Files, chart: string): readonly Bundle[] {
-  const rootOf = (path: string): Data | undefined => documentsOf(path, files.get(path) ?? '').roots[0];
+function renderChart(files: Files, chart: string): readonly ResourceBundle[] {
+  const rootOf = (path: string): DocumentNode | undefined => documentsOf(path, files.get(path) ?? '').roots[0];
   const description = rootOf(`${chart}Chart.yaml`);
   if (!description) return [];
   const templates = [...files]
@@ -35,48 +35,56 @@ function renderChart(files: Files, chart: string): readonly Bundle[] {
   const defaults = rootOf(`${chart}values.yaml`);
   const overrides = [...files.keys()].flatMap((path) => {
     const name = /^values[-._/]([\w.-]+)\.ya?ml$|^([\w.-]+)[-._]values\.ya?ml$/.exec(path.slice(chart.length));
-    const values = name && !isForTrial(name[0]) ? rootOf(path) : undefined;
-    return name && values ? [{ environment: name[1] ?? name[2] ?? '', values: merged(defaults, values, false) }] : [];
+    const values = name && !isDevOrSamplePath(name[0]) ? rootOf(path) : undefined;
+    return name && values ? [{ environment: name[1] ?? name[2] ?? '', values: mergeDocuments(defaults, values, false) }] : [];
   });
   const hasProduction = overrides.some(({ environment }) => environment.includes('prod'));
-  return [...(hasProduction ? [] : [{ environment: 'prod', values: defaults }]), ...overrides].map(({ environment, values }): Bundle => {
-    const unknown: Data = { place: description.place, outer: description.outer, scalar: unknownMark };
-    // A doubled mark is an unknown name that conditions can still evaluate. A single mark would make the condition unknown too.
-    const named: Data = { ...unknown, scalar: unknownMark.repeat(2) };
-    const context: readonly (readonly [string, Data | undefined])[] = [
-      ['Values', values],
-      ['Chart.Name', at(description, 'name')],
-      ['Chart.Version', at(description, 'version')],
-      ['Chart.AppVersion', at(description, 'appVersion')],
-      ...['Release.Name', 'Release.Namespace', 'Release.Service'].map((key) => [key, named] as const),
-      ...['Capabilities', 'Files', 'Template'].map((key) => [key, unknown] as const),
-    ];
-    const root = context.reduce<Data>((data, [key, value]) => (value ? withValue(data, key.split('.'), value) : data), description);
-    const resources: Data[] = [];
-    let gap: Place | undefined;
-    for (const { path, nodes } of templates) {
-      if (!/\.ya?ml$/.test(path) || directoryOf(path).endsWith('/tests')) continue;
-      const { pieces, gaps } = render(nodes, root, definitions);
-      const { roots, unknownLine } = documentsFrom(
-        pieces.filter(({ text }) => text !== ''),
-        path,
+  return [...(hasProduction ? [] : [{ environment: 'prod', values: defaults }]), ...overrides].map(
+    ({ environment, values }): ResourceBundle => {
+      const unknown: DocumentNode = { place: description.place, outer: description.outer, scalar: unknownMark };
+      // A doubled mark is an unknown name that conditions can still evaluate. A single mark would make the condition unknown too.
+      const named: DocumentNode = { ...unknown, scalar: unknownMark.repeat(2) };
+      const context: readonly (readonly [string, DocumentNode | undefined])[] = [
+        ['Values', values],
+        ['Chart.Name', nodeAtPath(description, 'name')],
+        ['Chart.Version', nodeAtPath(description, 'version')],
+        ['Chart.AppVersion', nodeAtPath(description, 'appVersion')],
+        ...['Release.Name', 'Release.Namespace', 'Release.Service'].map((key) => [key, named] as const),
+        ...['Capabilities', 'Files', 'Template'].map((key) => [key, unknown] as const),
+      ];
+      const root = context.reduce<DocumentNode>(
+        (data, [key, value]) => (value ? withValue(data, key.split('.'), value) : data),
+        description,
       );
-      resources.push(...roots.flatMap(resourcesIn));
-      if (roots.some(podTemplateOf) || /kind: *ConfigMap/.test(files.get(path) ?? '')) gap ??= gaps[0] ?? unknownLine;
-    }
-    return {
-      environment,
-      resources,
-      isChart: true,
-      ...(gap && { unread: { reason: 'a template or a value at install time may set it', place: gap } }),
-    };
-  });
+      const resources: DocumentNode[] = [];
+      let gap: Place | undefined;
+      for (const { path, nodes } of templates) {
+        if (!/\.ya?ml$/.test(path) || directoryOf(path).endsWith('/tests')) continue;
+        const { pieces, gaps } = render(nodes, root, definitions);
+        const { roots, unknownLine } = documentsFrom(
+          pieces.filter(({ text }) => text !== ''),
+          path,
+        );
+        resources.push(...roots.flatMap(resourcesIn));
+        if (roots.some(podTemplateOf) || /kind: *ConfigMap/.test(files.get(path) ?? '')) gap ??= gaps[0] ?? unknownLine;
+      }
+      return {
+        environment,
+        resources,
+        isChart: true,
+        ...(gap && { unread: { reason: 'a template or a value at install time may set it', place: gap } }),
+      };
+    },
+  );
 }
 
-function documentsFrom(pieces: readonly Piece[], path: string): { readonly roots: readonly Data[]; readonly unknownLine?: Place } {
+function documentsFrom(
+  pieces: readonly OutputPiece[],
+  path: string,
+): { readonly roots: readonly DocumentNode[]; readonly unknownLine?: Place } {
   let length = 0;
   const starts = pieces.map(({ text }) => (length += text.length) - text.length);
-  if (length > textLimit) return { roots: [] };
+  if (length > maxYamlLength) return { roots: [] };
   const locate = ({ start, end }: Range): Place => {
     const index = lineAt(starts, start);
     const piece = pieces[index];

@@ -1,8 +1,18 @@
 /** Extracts containers from Kubernetes workloads. */
 import type { Place } from '../../text/positions';
-import { at, countOf, type Data, documentsOf, isTemplated, itemsAt, templated, textAt, textsAt } from './documents';
-import { type Hole, interpolate, secretOf, type Text, type Unread, unreadHole, type Variable } from './values';
-import { type Bundle, type Container, environmentIn, type Files, type Pod, variablesIn } from './workload';
+import {
+  countOf,
+  type DocumentNode,
+  documentsOf,
+  isTemplated,
+  itemsAt,
+  nodeAtPath,
+  textAt,
+  textsAt,
+  textWithTemplateHoles,
+} from './documents';
+import { interpolate, type SymbolicText, secretOf, type UnknownPart, type UnreadSource, unreadPart, type Variable } from './values';
+import { type Container, environmentIn, type Files, type Pod, type ResourceBundle, variablesIn } from './workload';
 
 /** The key path to the pod template in each kind of long-running workload. Jobs are omitted, since they are not cluster nodes. */
 const templatePaths: ReadonlyMap<string, readonly string[]> = new Map([
@@ -12,28 +22,30 @@ const templatePaths: ReadonlyMap<string, readonly string[]> = new Map([
   ),
 ]);
 
-export const kindOfResource = (resource: Data): string => textAt(resource, 'kind') ?? '';
-export const nameOfResource = (resource: Data): string => textAt(resource, 'metadata', 'name') ?? '';
-export const namespaceOf = (resource: Data): string | undefined => textAt(resource, 'metadata', 'namespace');
-export const resourcesIn = (root: Data): readonly Data[] => (kindOfResource(root) === 'List' ? itemsAt(root, 'items') : [root]);
-export const ofKind = ({ resources }: Bundle, kind: string): readonly Data[] => resources.filter((each) => kindOfResource(each) === kind);
+export const kindOfResource = (resource: DocumentNode): string => textAt(resource, 'kind') ?? '';
+export const nameOfResource = (resource: DocumentNode): string => textAt(resource, 'metadata', 'name') ?? '';
+export const namespaceOf = (resource: DocumentNode): string | undefined => textAt(resource, 'metadata', 'namespace');
+export const resourcesIn = (root: DocumentNode): readonly DocumentNode[] =>
+  kindOfResource(root) === 'List' ? itemsAt(root, 'items') : [root];
+export const resourcesOfKind = ({ resources }: ResourceBundle, kind: string): readonly DocumentNode[] =>
+  resources.filter((each) => kindOfResource(each) === kind);
 
-export function podTemplateOf(resource: Data): Data | undefined {
+export function podTemplateOf(resource: DocumentNode): DocumentNode | undefined {
   const path = templatePaths.get(kindOfResource(resource));
-  return path && at(resource, ...path);
+  return path && nodeAtPath(resource, ...path);
 }
 
-export const podSpecOf = (resource: Data): Data | undefined => at(podTemplateOf(resource), 'spec');
+export const podSpecOf = (resource: DocumentNode): DocumentNode | undefined => nodeAtPath(podTemplateOf(resource), 'spec');
 
-const isRelevant =
+const relevantKindPattern =
   /\bkind["']?: *["']?(?:Pod|Deployment|StatefulSet|DaemonSet|Replica|Rollout|Service|ConfigMap|Horizontal|Role|ClusterRole|NetworkPolicy|List)/;
 
 /** The resources of a file, if it has any that matter to a cluster. */
-export const resourcesOfFile = (path: string, text: string): readonly Data[] =>
-  isRelevant.test(text) ? documentsOf(path, text).roots.flatMap(resourcesIn) : [];
+export const resourcesOfFile = (path: string, text: string): readonly DocumentNode[] =>
+  relevantKindPattern.test(text) ? documentsOf(path, text).roots.flatMap(resourcesIn) : [];
 
 /** Groups manifests outside Helm and Kustomize into one bundle per environment named in their paths. */
-export function plainBundles(files: Files): readonly Bundle[] {
+export function rawManifestBundles(files: Files): readonly ResourceBundle[] {
   const all = [...files].flatMap(([path, text]) => resourcesOfFile(path, text));
   const environments = new Set(all.flatMap(({ place }) => environmentIn(place.path) ?? []));
   const hasShared = all.some((each) => podTemplateOf(each) && environmentIn(each.place.path) === undefined);
@@ -49,27 +61,27 @@ export function plainBundles(files: Files): readonly Bundle[] {
   });
 }
 
-function templateLineIn(path: string, text: string): readonly Unread[] {
+function templateLineIn(path: string, text: string): readonly UnreadSource[] {
   const line = /^[ \t]*(?:\{\{|\{%|<%|#@|\$\{)/m.exec(text);
   return line ? [{ reason: 'a template may add it', place: { path, range: { start: line.index, end: line.index + line[0].length } } }] : [];
 }
 
-export function containersOf(bundle: Bundle): readonly Container[] {
+export function containersOf(bundle: ResourceBundle): readonly Container[] {
   return bundle.resources.flatMap((workload) => {
     const spec = podSpecOf(workload);
     if (!spec) return [];
-    const labels = at(podTemplateOf(workload), 'metadata', 'labels');
+    const labels = nodeAtPath(podTemplateOf(workload), 'metadata', 'labels');
     const replicas = replicasOf(bundle, workload);
     return itemsAt(spec, 'containers').map((container): Container => {
       const pod = { bundle, workload, spec, labels, container };
       const image = textAt(container, 'image');
-      const command = at(container, 'command') ?? at(container, 'args');
-      const entrypoint = at(container, 'command');
+      const command = nodeAtPath(container, 'command') ?? nodeAtPath(container, 'args');
+      const entrypoint = nodeAtPath(container, 'command');
       const words = [...textsAt(container, 'command'), ...textsAt(container, 'args')];
       return {
         platform: 'kubernetes',
         environment: bundle.environment,
-        place: (at(workload, 'kind') ?? workload).place,
+        place: (nodeAtPath(workload, 'kind') ?? workload).place,
         names: [nameOfResource(workload), textAt(container, 'name') ?? ''].map((name) => name.replace(/^\uE000+-/, '')),
         ...(image !== undefined && { image }),
         ...environmentOf(pod),
@@ -84,7 +96,7 @@ export function containersOf(bundle: Bundle): readonly Container[] {
   });
 }
 
-const podName = (workload: Data): Hole => ({
+const podName = (workload: DocumentNode): UnknownPart => ({
   label: '<pod name>',
   isSet: true,
   isName: true,
@@ -93,57 +105,60 @@ const podName = (workload: Data): Hole => ({
   ...(!/^(?:StatefulSet|Pod)$/.test(kindOfResource(workload)) && { changes: true }),
 });
 
-function replicasOf(bundle: Bundle, workload: Data): Container['replicas'] {
-  const scaler = ofKind(bundle, 'HorizontalPodAutoscaler').find(
+function replicasOf(bundle: ResourceBundle, workload: DocumentNode): Container['replicas'] {
+  const scaler = resourcesOfKind(bundle, 'HorizontalPodAutoscaler').find(
     (each) => textAt(each, 'spec', 'scaleTargetRef', 'name') === nameOfResource(workload),
   );
-  const written = scaler ? at(scaler, 'spec', 'maxReplicas') : at(workload, 'spec', 'replicas');
+  const written = scaler ? nodeAtPath(scaler, 'spec', 'maxReplicas') : nodeAtPath(workload, 'spec', 'replicas');
   const max = countOf(written);
   if (!written || max === undefined) return undefined;
-  const min = scaler ? (countOf(at(scaler, 'spec', 'minReplicas')) ?? 1) : max;
+  const min = scaler ? (countOf(nodeAtPath(scaler, 'spec', 'minReplicas')) ?? 1) : max;
   return { min, max, place: written.place, origin: `the ${kindOfResource(scaler ?? workload)}` };
 }
 
-const shown = (name: string): string => `\`${name.replace(/\uE000+/g, '…')}\``;
+const formatResourceName = (name: string): string => `\`${name.replace(/\uE000+/g, '…')}\``;
 
 function environmentOf({ bundle, workload, container }: Pod): Pick<Container, 'variables' | 'unread'> {
   const variables = new Map<string, Variable>();
   let unread = bundle.unread;
-  const configMap = (name: string | undefined): Data | undefined =>
-    ofKind(bundle, 'ConfigMap').find((each) => nameOfResource(each) === name);
+  const configMap = (name: string | undefined): DocumentNode | undefined =>
+    resourcesOfKind(bundle, 'ConfigMap').find((each) => nameOfResource(each) === name);
   for (const source of itemsAt(container, 'envFrom')) {
     const [secret, name] = [textAt(source, 'secretRef', 'name'), textAt(source, 'configMapRef', 'name')];
     const found = configMap(name);
-    const from = secret === undefined ? `ConfigMap ${shown(name ?? '')}` : `Secret ${shown(secret)}`;
-    if (!found || at(found, 'isPartial')) unread = { reason: `it may come from the ${from}`, place: source.place };
-    for (const { name: key, value, place } of variablesIn(at(found, 'data'))) {
-      if (value) variables.set((textAt(source, 'prefix') ?? '') + key, { value: substituted(textAt(value) ?? '', place), place });
+    const from = secret === undefined ? `ConfigMap ${formatResourceName(name ?? '')}` : `Secret ${formatResourceName(secret)}`;
+    if (!found || nodeAtPath(found, 'isPartial')) unread = { reason: `it may come from the ${from}`, place: source.place };
+    for (const { name: key, value, place } of variablesIn(nodeAtPath(found, 'data'))) {
+      if (value) variables.set((textAt(source, 'prefix') ?? '') + key, { value: withUnknownVariables(textAt(value) ?? '', place), place });
     }
   }
-  const written = variablesIn(at(container, 'env'));
-  const expanded = (text: string, place: Place): Text =>
+  const written = variablesIn(nodeAtPath(container, 'env'));
+  const expanded = (text: string, place: Place): SymbolicText =>
     interpolate(text, /\$\((\w+)\)|\$\{?(\w+)\}?|\uE000+/g, ([whole, reference, other]) => {
       if (reference !== undefined) return variables.get(reference)?.value ?? (unread ? [{ label: `\${${reference}}`, unread }] : [whole]);
       // Kubernetes expands only `$(POD_IP)`, so `${POD_IP}` stays literal. Other `${…}` references may be filled in by `envsubst`.
-      return written.some(({ name, item }) => name === other && at(item, 'valueFrom', 'fieldRef')) ? [whole] : substituted(whole, place);
+      return written.some(({ name, item }) => name === other && nodeAtPath(item, 'valueFrom', 'fieldRef'))
+        ? [whole]
+        : withUnknownVariables(whole, place);
     });
   for (const { name, value, place, item } of written) {
-    const from = at(item, 'valueFrom');
+    const from = nodeAtPath(item, 'valueFrom');
     const [field, secret] = [textAt(from, 'fieldRef', 'fieldPath'), textAt(from, 'secretKeyRef', 'name')];
-    const mapped = at(configMap(textAt(from, 'configMapKeyRef', 'name')), 'data', textAt(from, 'configMapKeyRef', 'key') ?? '');
+    const mapped = nodeAtPath(configMap(textAt(from, 'configMapKeyRef', 'name')), 'data', textAt(from, 'configMapKeyRef', 'key') ?? '');
     if (isTemplated(name)) unread ??= { reason: 'a template may add it', place };
-    else if (secret !== undefined) variables.set(name, secretOf(`the Secret ${shown(secret)}`, place));
-    else if (field !== undefined) variables.set(name, { value: fieldOf(field, workload), place });
-    else if (mapped) variables.set(name, { value: substituted(textAt(mapped) ?? '', mapped.place), place: mapped.place });
-    else if (from) variables.set(name, { value: [{ ...unreadHole('it comes from `valueFrom`', place), isSet: true }], place });
+    else if (secret !== undefined) variables.set(name, secretOf(`the Secret ${formatResourceName(secret)}`, place));
+    else if (field !== undefined) variables.set(name, { value: resolveFieldRef(field, workload), place });
+    else if (mapped) variables.set(name, { value: withUnknownVariables(textAt(mapped) ?? '', mapped.place), place: mapped.place });
+    else if (from) variables.set(name, { value: [{ ...unreadPart('it comes from `valueFrom`', place), isSet: true }], place });
     else if (value) variables.set(name, { value: expanded(textAt(value) ?? '', place), place });
   }
   return { variables, ...(unread && { unread }) };
 }
 
-const substituted = (text: string, place: Place): Text => templated(text.replace(/\$\{?\w+\}?/g, '\uE000'), place);
+const withUnknownVariables = (text: string, place: Place): SymbolicText =>
+  textWithTemplateHoles(text.replace(/\$\{?\w+\}?/g, '\uE000'), place);
 
-function fieldOf(field: string, workload: Data): Text {
+function resolveFieldRef(field: string, workload: DocumentNode): SymbolicText {
   if (field === 'status.podIP') return [{ label: '<pod IP>', host: 'address', isSet: true, changes: true }];
   if (field === 'metadata.name') return [{ ...podName(workload), host: 'hostname' }];
   const [, kind, key = ''] = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(field) ?? [];
@@ -155,10 +170,10 @@ function fieldOf(field: string, workload: Data): Text {
 function volumesOf({ workload, spec, container }: Pod): Container['volumes'] {
   const claims = new Set([
     ...itemsAt(workload, 'spec', 'volumeClaimTemplates').map(nameOfResource),
-    ...itemsAt(spec, 'volumes').flatMap((volume) => (at(volume, 'persistentVolumeClaim') ? (textAt(volume, 'name') ?? []) : [])),
+    ...itemsAt(spec, 'volumes').flatMap((volume) => (nodeAtPath(volume, 'persistentVolumeClaim') ? (textAt(volume, 'name') ?? []) : [])),
   ]);
   return itemsAt(container, 'volumeMounts').flatMap((mount) => {
-    const directory = at(mount, 'mountPath');
+    const directory = nodeAtPath(mount, 'mountPath');
     return directory && claims.has(textAt(mount, 'name') ?? '') ? [{ directory: textAt(directory) ?? '', place: directory.place }] : [];
   });
 }

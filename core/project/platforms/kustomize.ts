@@ -1,24 +1,38 @@
 /** Computes the resources of each Kustomize overlay, like `kustomize build`. */
 import { directoryOf } from '../../text/paths';
-import { at, type Data, documentsOf, entriesAt, itemsAt, merged, parseDocuments, textAt, textsAt, withValue } from './documents';
+import {
+  type DocumentNode,
+  documentsOf,
+  entriesAt,
+  itemsAt,
+  mergeDocuments,
+  nodeAtPath,
+  parseDocuments,
+  textAt,
+  textsAt,
+  withValue,
+} from './documents';
 import { kindOfResource, nameOfResource, podTemplateOf, resourcesIn } from './kubernetes';
-import { literalOf, readEnvFile, type Unread, unknownMark } from './values';
-import { type Bundle, environmentIn, type Files, resolvePath, variablesIn } from './workload';
+import { literalOf, readEnvFile, type UnreadSource, unknownMark } from './values';
+import { environmentIn, type Files, type ResourceBundle, resolvePath, variablesIn } from './workload';
 
 interface Build {
   readonly files: Files;
   /** The parsed `kustomization.yaml` files, keyed by directory. */
-  readonly kustomizations: ReadonlyMap<string, Data>;
+  readonly kustomizations: ReadonlyMap<string, DocumentNode>;
   /** The files and directories that were read. */
   readonly used: Set<string>;
-  unread?: Unread;
+  unread?: UnreadSource;
   /** The remaining number of kustomizations to build, which stops circular includes. */
   budget: number;
 }
 
 /** Returns a bundle for each top-level kustomization, keyed by its path, and the set of files that any of them read. */
-export function kustomizeBundles(files: Files): { readonly bundles: ReadonlyMap<string, Bundle>; readonly used: ReadonlySet<string> } {
-  const kustomizations = new Map<string, Data>();
+export function kustomizeBundles(files: Files): {
+  readonly bundles: ReadonlyMap<string, ResourceBundle>;
+  readonly used: ReadonlySet<string>;
+} {
+  const kustomizations = new Map<string, DocumentNode>();
   for (const [path, text] of files) {
     const root = /(?:^|\/)kustomization\.ya?ml$/.test(path) ? documentsOf(path, text).roots[0] : undefined;
     if (root) kustomizations.set(directoryOf(path), root);
@@ -35,9 +49,9 @@ export function kustomizeBundles(files: Files): { readonly bundles: ReadonlyMap<
   return { bundles: new Map(tops.map(({ root, bundle }) => [root.place.path, bundle])), used };
 }
 
-function resourcesOf(build: Build, directory: string, root: Data, inherited: readonly Data[]): readonly Data[] {
-  const giveUp = ({ place }: Data, what: string): void => void (build.unread ??= { reason: `${what} may set it`, place });
-  const read = (reference: Data): readonly Data[] => {
+function resourcesOf(build: Build, directory: string, root: DocumentNode, inherited: readonly DocumentNode[]): readonly DocumentNode[] {
+  const giveUp = ({ place }: DocumentNode, what: string): void => void (build.unread ??= { reason: `${what} may set it`, place });
+  const read = (reference: DocumentNode): readonly DocumentNode[] => {
     const path = resolvePath(directory, textAt(reference) ?? '');
     const text = build.files.get(path);
     build.used.add(path);
@@ -63,70 +77,74 @@ function resourcesOf(build: Build, directory: string, root: Data, inherited: rea
     const before = resources.find((each) => isTarget(each, made));
     resources = [
       ...resources.filter((each) => each !== before),
-      textAt(generator, 'behavior') === 'merge' ? merged(before, made, false) : made,
+      textAt(generator, 'behavior') === 'merge' ? mergeDocuments(before, made, false) : made,
     ];
   }
   for (const entry of ['patchesStrategicMerge', 'patches', 'patchesJson6902'].flatMap((key) => itemsAt(root, key))) {
-    const source = at(entry, 'path') ?? at(entry, 'patch') ?? entry;
+    const source = nodeAtPath(entry, 'path') ?? nodeAtPath(entry, 'patch') ?? entry;
     const text = textAt(source) ?? '';
     const patches = /[\n{[]/.test(text) ? parseDocuments(text, () => source.place).roots : read(source);
-    const target = at(entry, 'target');
+    const target = nodeAtPath(entry, 'target');
     if (entriesAt(target).some(([key, value]) => key.endsWith('Selector') || (key === 'name' && /[*|(]/.test(textAt(value) ?? ''))))
       giveUp(entry, 'a patch');
     for (const patch of patches) {
       resources = resources.flatMap((each) => {
         if (!isTarget(each, target ?? patch)) return [each];
         if (textAt(patch, '$patch') === 'delete') return [];
-        if (!patch.items) return [withValue(merged(each, patch, true), ['metadata', 'name'], at(each, 'metadata', 'name') ?? patch)];
-        const patched = patch.items.reduce<Data | undefined>((data, step) => data && operated(data, pointerOf(step), step), each);
+        if (!patch.items)
+          return [withValue(mergeDocuments(each, patch, true), ['metadata', 'name'], nodeAtPath(each, 'metadata', 'name') ?? patch)];
+        const patched = patch.items.reduce<DocumentNode | undefined>(
+          (data, step) => data && applyJsonPatchStep(data, pointerOf(step), step),
+          each,
+        );
         if (!patched) giveUp(source, 'a patch');
         return [patched ?? each];
       });
     }
   }
   for (const key of ['replacements', 'vars', 'transformers', 'generators', 'helmCharts']) {
-    const other = at(root, key);
+    const other = nodeAtPath(root, key);
     if (other) giveUp(other, `\`${key}\` of the kustomization`);
   }
-  return resources.map((each) => transformed(each, root));
+  return resources.map((each) => applyTransformers(each, root));
 }
 
 /** Whether the resource has the kind and name of `target`, which is another resource or a patch's `target:`. */
-function isTarget(resource: Data, target: Data): boolean {
+function isTarget(resource: DocumentNode, target: DocumentNode): boolean {
   const [kind, name] = [textAt(target, 'kind'), textAt(target, 'name') ?? textAt(target, 'metadata', 'name')];
   const names = [nameOfResource(resource), textAt(resource, 'originalName')];
   return (kind === undefined || kind === kindOfResource(resource)) && (name === undefined || names.includes(name));
 }
 
 /** Builds the ConfigMap of a `configMapGenerator` entry. Adds the key `isPartial` if one of its env files is missing. */
-function configMapOf(files: Files, directory: string, generator: Data): Data {
+function configMapOf(files: Files, directory: string, generator: DocumentNode): DocumentNode {
   const { place, outer } = generator;
-  const scalar = (value: string): Data => ({ place, outer, scalar: value });
+  const scalar = (value: string): DocumentNode => ({ place, outer, scalar: value });
   let map = withValue(withValue(undefined, ['kind'], scalar('ConfigMap')), ['metadata', 'name'], scalar(textAt(generator, 'name') ?? ''));
   for (const path of textsAt(generator, 'envs').map((each) => resolvePath(directory, each))) {
     if (!files.has(path)) map = withValue(map, ['isPartial'], scalar(path));
     for (const [name, { value, place: line }] of readEnvFile(path, files.get(path) ?? ''))
       map = withValue(map, ['data', name], { place: line, outer: line.range, scalar: literalOf(value) ?? unknownMark });
   }
-  for (const { name, value } of variablesIn(at(generator, 'literals'))) {
+  for (const { name, value } of variablesIn(nodeAtPath(generator, 'literals'))) {
     if (value) map = withValue(map, ['data', name], { ...value, scalar: (textAt(value) ?? '').replace(/^"(.*)"$/, '$1') });
   }
   return map;
 }
 
-const pointerOf = (step: Data): readonly string[] =>
+const pointerOf = (step: DocumentNode): readonly string[] =>
   (textAt(step, 'path') ?? '')
     .split('/')
     .slice(1, 30)
     .map((key) => key.replaceAll('~1', '/'));
 
 /** Applies one JSON Patch operation. Returns undefined if the operation is unsupported or its path does not exist. */
-function operated(data: Data, [key, ...rest]: readonly string[], step: Data): Data | undefined {
-  const [operation = '', value] = [textAt(step, 'op'), at(step, 'value')];
+function applyJsonPatchStep(data: DocumentNode, [key, ...rest]: readonly string[], step: DocumentNode): DocumentNode | undefined {
+  const [operation = '', value] = [textAt(step, 'op'), nodeAtPath(step, 'value')];
   if (key === undefined || !/^(?:add|replace|remove)$/.test(operation)) return undefined;
   const index = key === '-' ? (data.items?.length ?? 0) : Number(key);
-  const child = data.items ? data.items[index] : at(data, key);
-  const next = rest.length === 0 ? value : child && operated(child, rest, step);
+  const child = data.items ? data.items[index] : nodeAtPath(data, key);
+  const next = rest.length === 0 ? value : child && applyJsonPatchStep(child, rest, step);
   if (!next && (rest.length > 0 || operation !== 'remove')) return undefined;
   if (!data.items)
     return next ? withValue(data, [key], next) : { ...data, entries: new Map(entriesAt(data).filter(([name]) => name !== key)) };
@@ -139,13 +157,14 @@ function operated(data: Data, [key, ...rest]: readonly string[], step: Data): Da
  * Applies the kustomization's namespace, replicas, labels, and name prefix and suffix. Only Services are renamed, so references to other
  * resources stay valid.
  */
-function transformed(resource: Data, root: Data): Data {
+function applyTransformers(resource: DocumentNode, root: DocumentNode): DocumentNode {
   let result = resource;
-  const set = (path: readonly string[], value: Data | undefined): void => void (result = value ? withValue(result, path, value) : result);
+  const set = (path: readonly string[], value: DocumentNode | undefined): void =>
+    void (result = value ? withValue(result, path, value) : result);
   const isService = kindOfResource(resource) === 'Service';
-  set(['metadata', 'namespace'], at(root, 'namespace'));
+  set(['metadata', 'namespace'], nodeAtPath(root, 'namespace'));
   for (const each of itemsAt(root, 'replicas'))
-    if (podTemplateOf(resource) && isTarget(resource, each)) set(['spec', 'replicas'], at(each, 'count'));
+    if (podTemplateOf(resource) && isTarget(resource, each)) set(['spec', 'replicas'], nodeAtPath(each, 'count'));
   const labelSets = [
     { pairs: entriesAt(root, 'commonLabels'), selectors: true, templates: true },
     ...itemsAt(root, 'labels').map((each) => ({
@@ -158,12 +177,12 @@ function transformed(resource: Data, root: Data): Data {
     for (const [key, value] of pairs) {
       set(['metadata', 'labels', key], value);
       if (selectors && isService) set(['spec', 'selector', key], value);
-      if ((selectors || templates) && at(resource, 'spec', 'template')) set(['spec', 'template', 'metadata', 'labels', key], value);
+      if ((selectors || templates) && nodeAtPath(resource, 'spec', 'template')) set(['spec', 'template', 'metadata', 'labels', key], value);
     }
   }
-  const name = at(resource, 'metadata', 'name');
+  const name = nodeAtPath(resource, 'metadata', 'name');
   if (isService && name) {
-    set(['originalName'], at(resource, 'originalName') ?? name);
+    set(['originalName'], nodeAtPath(resource, 'originalName') ?? name);
     set(['metadata', 'name'], { ...name, scalar: `${textAt(root, 'namePrefix') ?? ''}${textAt(name)}${textAt(root, 'nameSuffix') ?? ''}` });
   }
   return result;

@@ -1,9 +1,9 @@
 /** Lists the deployment files that contributed to none of the modelled containers, each with a reason. */
 import { directoryOf } from '../../text/paths';
-import type { LeftOut } from '../formation/model';
-import { isForTrial } from '../manifests';
+import type { SkippedDeploymentFile } from '../formation/model';
+import { isDevOrSamplePath } from '../manifests';
 import type { TextFile } from '../text-files';
-import { documentsOf, textLimit } from './documents';
+import { documentsOf, maxYamlLength } from './documents';
 import type { Container } from './workload';
 
 const workloadKind = /^kind: *["']?(?:Deployment|StatefulSet|DaemonSet|Pod|Rollout|HelmRelease)["']? *$/m;
@@ -14,7 +14,7 @@ const describesContainers = ({ kind, text }: TextFile): boolean =>
 const isOtherFormat = ({ kind, path, text }: TextFile): boolean =>
   kind === 'other' || (kind === 'yaml' && /cloudbuild|(?:^|\/)(?:app|render|deploy)\.ya?ml$/.test(path) && !/^kind:/m.test(text));
 
-export function leftOutOf(files: readonly TextFile[], containers: readonly Container[]): readonly LeftOut[] {
+export function skippedDeploymentFiles(files: readonly TextFile[], containers: readonly Container[]): readonly SkippedDeploymentFile[] {
   const used = new Set(
     containers.flatMap(({ place, variables, pod }) => [
       place.path,
@@ -22,15 +22,15 @@ export function leftOutOf(files: readonly TextFile[], containers: readonly Conta
       ...[...variables.values()].map((each) => each.place.path),
     ]),
   );
-  const found = files.flatMap((file): LeftOut[] => {
+  const found = files.flatMap((file): SkippedDeploymentFile[] => {
     const { path, text, kind, facts } = file;
     if (used.has(path)) return [];
     if (!describesContainers(file)) {
       const isModule = path.endsWith('.tf') && path.includes('/');
       return isOtherFormat(file) ? [{ path: isModule ? `${directoryOf(path).replace(/\/$/, '')}/*.tf` : path, reason: 'format' }] : [];
     }
-    if (isForTrial(path.replace('templates/', ''))) return [{ path, reason: 'name' }];
-    const isBroken = kind === 'fly' ? facts.error : text.length > textLimit || (!text.includes('{{') && documentsOf(path, text).error);
+    if (isDevOrSamplePath(path.replace('templates/', ''))) return [{ path, reason: 'name' }];
+    const isBroken = kind === 'fly' ? facts.error : text.length > maxYamlLength || (!text.includes('{{') && documentsOf(path, text).error);
     return [{ path, reason: isBroken ? 'unreadable' : 'unmatched' }];
   });
   return [...new Map(found.map((each) => [each.path, each])).values()];

@@ -1,14 +1,25 @@
 /** Expands shell words, including the EEx tags of release templates, to symbolic text. */
-import { filtered, trimmed } from './shell-text';
-import { bounded, either, type Hole, holesIn, isEmpty, literalOf, opaque, orElse, type Text, unknownMark } from './values';
+import { applyTextFilter, trimByGlob } from './shell-text';
+import {
+  isEmpty,
+  limitTextSize,
+  literalOf,
+  mergeAlternatives,
+  opaquePart,
+  orElse,
+  type SymbolicText,
+  type UnknownPart,
+  unknownMark,
+  unknownPartsIn,
+} from './values';
 
-export interface Context {
-  readonly release: Text;
-  readonly hostname: string | Hole;
+export interface ExpansionContext {
+  readonly release: SymbolicText;
+  readonly hostname: string | UnknownPart;
   /** Whether `/etc/hosts` has the `fly-local-6pn` line; undefined where the platform is not known. */
   readonly isOnFly: boolean | undefined;
-  lookUp(name: string): Text;
-  assign(name: string, value: Text): void;
+  lookUp(name: string): SymbolicText;
+  assign(name: string, value: SymbolicText): void;
 }
 
 const [nameMark, versionMark] = ['\uE001', '\uE002'];
@@ -25,14 +36,14 @@ export function withoutEex(text: string): string {
   });
 }
 
-export const releaseVersion: Hole = { label: '<version>', isSet: true, hasDot: true, changes: true };
+export const releaseVersion: UnknownPart = { label: '<version>', isSet: true, hasDot: true, changes: true };
 
 const simplePart = /\uE000+|\uE001+|\uE002+|\$(?:[A-Za-z_]\w*|[\d@*#?$!])|[^\\'"`$\uE000-\uE002]+/y;
 
-export function expandWord(word: string, context: Context, depth = 0): Text {
-  if (depth > 10) return [opaque];
-  const parts: (string | Hole)[] = [];
-  const add = (...more: Text): void => {
+export function expandWord(word: string, context: ExpansionContext, depth = 0): SymbolicText {
+  if (depth > 10) return [opaquePart];
+  const parts: (string | UnknownPart)[] = [];
+  const add = (...more: SymbolicText): void => {
     for (const part of more) {
       const last = parts.at(-1);
       if (typeof part === 'string' && typeof last === 'string') parts[parts.length - 1] = last + part;
@@ -47,11 +58,11 @@ export function expandWord(word: string, context: Context, depth = 0): Text {
     let end = at + (simple?.length ?? 1);
     if (character === nameMark) add(...context.release);
     else if (character === versionMark) add(releaseVersion);
-    else if (character === unknownMark) add(opaque);
+    else if (character === unknownMark) add(opaquePart);
     else if (character === quote) quote = '';
     else if (quote === "'") add(simple ?? character);
     else if (simple !== undefined)
-      add(...(character !== '$' ? [simple] : /^\$[A-Za-z_]/.test(simple) ? context.lookUp(simple.slice(1)) : [opaque]));
+      add(...(character !== '$' ? [simple] : /^\$[A-Za-z_]/.test(simple) ? context.lookUp(simple.slice(1)) : [opaquePart]));
     else if (quote === '' && (character === '"' || character === "'")) quote = character;
     else if (character === '\\') {
       const escaped = word.startsWith('\r\n', end) ? '\r\n' : word.charAt(end);
@@ -59,18 +70,18 @@ export function expandWord(word: string, context: Context, depth = 0): Text {
       add(escaped.endsWith('\n') ? '' : escaped);
     } else if (character === '`') {
       end = (word.indexOf('`', end) + 1 || word.length) as number;
-      add(substituted(word.slice(at + 1, end - 1), context, depth));
+      add(substituteCommand(word.slice(at + 1, end - 1), context, depth));
     } else if (character === '$' && /[({]/.test(word.charAt(end))) {
-      end = closeOf(word, end) + 1;
+      end = closingBracketIndex(word, end) + 1;
       const inside = word.slice(at + 2, end - 1);
-      add(...(word[at + 1] === '(' ? [substituted(inside, context, depth)] : parameter(inside, context, depth)));
+      add(...(word[at + 1] === '(' ? [substituteCommand(inside, context, depth)] : expandParameter(inside, context, depth)));
     } else add(character);
     at = end;
   }
-  return bounded(parts);
+  return limitTextSize(parts);
 }
 
-function closeOf(word: string, start: number): number {
+function closingBracketIndex(word: string, start: number): number {
   const [open, close] = word[start] === '(' ? '()' : '{}';
   let level = 0;
   for (let at = start; at < word.length; at++) {
@@ -81,45 +92,45 @@ function closeOf(word: string, start: number): number {
 }
 
 /** Evaluates a parameter expansion. `inside` is the text between `${` and `}`. */
-function parameter(inside: string, context: Context, depth: number): Text {
+function expandParameter(inside: string, context: ExpansionContext, depth: number): SymbolicText {
   const [head, name, operator] = /^([A-Za-z_]\w*)(:?[-=?+])?/.exec(inside) ?? [];
-  if (head === undefined || name === undefined) return [opaque];
+  if (head === undefined || name === undefined) return [opaquePart];
   const value = context.lookUp(name);
   if (operator === undefined && head !== inside) {
-    const changes = holesIn(value).some((hole) => hole.changes);
-    const hole: Hole = { label: `\${${inside}}`, variable: name, ...(changes && { changes }) };
-    return isEmpty(value) ? value : [derived(value, (text) => trimmed(text, inside.slice(head.length)), hole)];
+    const changes = unknownPartsIn(value).some((hole) => hole.changes);
+    const hole: UnknownPart = { label: `\${${inside}}`, variable: name, ...(changes && { changes }) };
+    return isEmpty(value) ? value : [transformIfKnown(value, (text) => trimByGlob(text, inside.slice(head.length)), hole)];
   }
   if (operator === undefined || operator.endsWith('?')) return value;
   const other = expandWord(inside.slice(head.length), context, depth + 1);
-  if (operator.endsWith('+')) return isEmpty(value) === undefined ? either([other, []]) : isEmpty(value) ? [] : other;
+  if (operator.endsWith('+')) return isEmpty(value) === undefined ? mergeAlternatives([other, []]) : isEmpty(value) ? [] : other;
   const result = orElse(value, other);
   if (operator.endsWith('=')) context.assign(name, result);
   return result;
 }
 
 /** Applies `change` to a literal value. Otherwise returns `hole`, with `change` applied to the value's `current` text if it has one. */
-function derived(value: Text, change: (text: string) => string | undefined, hole: Hole): string | Hole {
+function transformIfKnown(value: SymbolicText, change: (text: string) => string | undefined, hole: UnknownPart): string | UnknownPart {
   const literal = literalOf(value);
   if (literal !== undefined) return change(literal) ?? hole;
   const parts = value.filter((part) => part !== '');
-  const current = parts.length === 1 ? holesIn(parts)[0]?.current : undefined;
+  const current = parts.length === 1 ? unknownPartsIn(parts)[0]?.current : undefined;
   const text = current && change(current.text);
   return current && text !== undefined ? { ...hole, current: { ...current, text } } : hole;
 }
 
 /** Evaluates `$(command)`. */
-function substituted(command: string, context: Context, depth: number): string | Hole {
+function substituteCommand(command: string, context: ExpansionContext, depth: number): string | UnknownPart {
   const output = outputOf(command, context);
   const [first = '', ...filters] = command.split('|');
   const word = /^\s*echo (?:-n )?("?\$[^\s()]+)\s*$/.exec(first)?.[1];
   if (word === undefined || typeof output === 'string') return output;
-  const change = (text: string) => filters.reduce<string | undefined>((rest, each) => rest && filtered(rest, each), text);
-  return derived(expandWord(word, context, depth + 1), change, output);
+  const change = (text: string) => filters.reduce<string | undefined>((rest, each) => rest && applyTextFilter(rest, each), text);
+  return transformIfKnown(expandWord(word, context, depth + 1), change, output);
 }
 
 /** Models the output of well-known commands, such as `hostname`, `date` and `uuidgen`. */
-function outputOf(written: string, { hostname, isOnFly }: Context): string | Hole {
+function outputOf(written: string, { hostname, isOnFly }: ExpansionContext): string | UnknownPart {
   const command = written.trim().replace(/^(?:\/usr)?\/bin\//, '');
   if (/^(?:hostname|uname -n|cat \/etc\/hostname)$/.test(command)) return hostname;
   if (/^hostname (?:-f|--fqdn|--long|-A|--all-fqdns)(?: ?\| ?(?:awk|head)\b[^|.]*| ?\| ?cut\b[^|.]*)?$/.test(command))
@@ -136,4 +147,4 @@ function outputOf(written: string, { hostname, isOnFly }: Context): string | Hol
   return { label: `<output of ${/^[\w./-]{1,40}/.exec(command)?.[0] ?? 'a command'}>` };
 }
 
-export const flyAddress: Hole = { label: '<private IPv6>', variable: 'FLY_PRIVATE_IP', host: 'ipv6', isSet: true };
+export const flyAddress: UnknownPart = { label: '<private IPv6>', variable: 'FLY_PRIVATE_IP', host: 'ipv6', isSet: true };

@@ -1,29 +1,39 @@
 /** Interprets a shell script such as `rel/env.sh.eex` symbolically to find the variables that it sets. Nothing is executed. */
 import type { Place, Range } from '../../text/positions';
 import { endOfWord } from './release';
-import { type Context, expandWord, withoutEex } from './shell-words';
-import { either, isEmpty, literalOf, opaque, orElse, type Text, type Unread, type Variable, type Variables } from './values';
+import { type ExpansionContext, expandWord, withoutEex } from './shell-words';
+import {
+  isEmpty,
+  literalOf,
+  mergeAlternatives,
+  opaquePart,
+  orElse,
+  type SymbolicText,
+  type UnreadSource,
+  type Variable,
+  type Variables,
+} from './values';
 
 export interface Shell {
   readonly variables: Variables;
   /** A sourced file or an `eval` that may have set further variables. */
-  readonly unread?: Unread;
+  readonly unread?: UnreadSource;
 }
 
-export interface Surroundings extends Omit<Context, 'lookUp' | 'assign'> {
+export interface ShellEnvironment extends Omit<ExpansionContext, 'lookUp' | 'assign'> {
   /** The value of a variable that the script and the files before it do not set. */
-  outside(name: string, unread: Unread | undefined): Text;
+  outside(name: string, unread: UnreadSource | undefined): SymbolicText;
 }
 
 interface State {
   variables: Map<string, Variable>;
-  unread?: Unread | undefined;
+  unread?: UnreadSource | undefined;
   hasExited?: boolean;
   exportsAll?: boolean;
 }
 
 /** The result of a command used as a condition. `holds` is undefined if unknown. `unset` is the variable of a `-z` test. */
-interface Outcome {
+interface ConditionResult {
   readonly holds?: boolean | undefined;
   readonly unset?: string | undefined;
 }
@@ -58,16 +68,16 @@ function tokensOf(text: string): readonly Token[] {
 }
 
 /** `locate` maps a range of the script to its file. */
-export function runShell(script: string, locate: (range: Range) => Place, before: Shell, around: Surroundings): Shell {
+export function runShell(script: string, locate: (range: Range) => Place, before: Shell, around: ShellEnvironment): Shell {
   const tokens = tokensOf(withoutEex(script));
   let [index, depth] = [0, 0];
   let state: State = { variables: new Map(before.variables), unread: before.unread };
   const peek = (): string => tokens[index]?.text ?? '';
   const accept = (text: string): boolean => peek() === text && ++index > 0;
-  const valueIn = ({ variables, unread }: State, name: string): Text => variables.get(name)?.value ?? around.outside(name, unread);
+  const valueIn = ({ variables, unread }: State, name: string): SymbolicText => variables.get(name)?.value ?? around.outside(name, unread);
 
-  function expand(token: Token, from = 0): Text {
-    const assign = (name: string, value: Text): void => set(name, { value, place: locate(token) }, false);
+  function expand(token: Token, from = 0): SymbolicText {
+    const assign = (name: string, value: SymbolicText): void => set(name, { value, place: locate(token) }, false);
     return expandWord(token.text.slice(from), { ...around, lookUp: (name) => valueIn(state, name), assign });
   }
 
@@ -78,7 +88,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
   }
 
   /** Keeps the effects of `first` if the condition holds, and those of `second` if not. If it is unknown, merges both states. */
-  function branch({ holds, unset }: Outcome, first: () => void, second: () => void = () => {}): void {
+  function branch({ holds, unset }: ConditionResult, first: () => void, second: () => void = () => {}): void {
     const start = state;
     const [yes, no] = [first, second].map((run) => {
       state = { ...start, variables: new Map(start.variables) };
@@ -95,13 +105,13 @@ export function runShell(script: string, locate: (range: Range) => Place, before
       const changed = a === start.variables.get(name) ? b : a;
       if (a === b || !changed) continue;
       const values = [valueIn(yes, name), valueIn(no, name)] as const;
-      const value = name === unset && b === start.variables.get(name) ? orElse(values[1], values[0]) : either(values);
+      const value = name === unset && b === start.variables.get(name) ? orElse(values[1], values[0]) : mergeAlternatives(values);
       state.variables.set(name, { value, place: changed.place, ...(changed.isLocal && { isLocal: true }) });
     }
   }
 
-  function list(): Outcome {
-    let outcome: Outcome = {};
+  function list(): ConditionResult {
+    let outcome: ConditionResult = {};
     if (++depth > 60) index = tokens.length;
     while (index < tokens.length && !/^(?:then|elif|else|fi|do|done|esac|;;|[})])$/.test(peek())) {
       if (/^[\n;&]$/.test(peek())) index++;
@@ -111,12 +121,12 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     return outcome;
   }
 
-  function andOr(): Outcome {
+  function andOr(): ConditionResult {
     let left = pipeline();
     while (peek() === '&&' || peek() === '||') {
       const isAnd = tokens[index++]?.text === '&&';
       while (accept('\n'));
-      let right: Outcome = {};
+      let right: ConditionResult = {};
       branch(isAnd ? left : negated(left), () => void (right = pipeline()));
       const both = [left.holds, right.holds];
       left = { holds: both.includes(!isAnd) ? !isAnd : both.includes(undefined) ? undefined : isAnd };
@@ -124,7 +134,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     return left;
   }
 
-  function pipeline(): Outcome {
+  function pipeline(): ConditionResult {
     const isNegated = accept('!');
     let outcome = command();
     while (accept('|')) {
@@ -148,12 +158,12 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     const patterns: (string | undefined)[] = [];
     for (let token = tokens[index++]; token && token.text !== ')'; token = tokens[index++])
       if (token.text !== '|') patterns.push(literalOf(expand(token)));
-    const results = patterns.map((pattern) => matches(subject, pattern));
+    const results = patterns.map((pattern) => matchesGlob(subject, pattern));
     branch({ holds: results.includes(true) || (results.includes(undefined) ? undefined : false) }, list, () => cases(subject));
     depth--;
   }
 
-  function command(): Outcome {
+  function command(): ConditionResult {
     if (accept('if')) {
       conditional();
       accept('fi');
@@ -182,7 +192,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     return {};
   }
 
-  function simple(): Outcome {
+  function simple(): ConditionResult {
     const words: Token[] = [];
     const isDouble = peek() === '[[';
     for (let token = tokens[index]; token; token = tokens[++index]) {
@@ -217,7 +227,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
       state.unread = { reason: 'a script that is loaded here may set it', place };
     for (const arg of args) {
       const { isLocal, ...variable } = state.variables.get(arg) ?? { value: [], place };
-      if (name === 'unset' || name === 'read') state.variables.set(arg, { value: name === 'read' ? [opaque] : [], place });
+      if (name === 'unset' || name === 'read') state.variables.set(arg, { value: name === 'read' ? [opaquePart] : [], place });
       else if (isExport && isLocal) state.variables.set(arg, variable);
     }
     if (rest.some(({ text }) => text === 'elixir' || text === 'iex')) {
@@ -235,10 +245,10 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     if (head === undefined || name === undefined) return;
     const place = locate(word);
     const value = [...(appends ? valueIn(state, name) : []), ...expand(word, head.length)];
-    set(name, { value: value.length > 100 ? [opaque] : value, place }, isExported);
+    set(name, { value: value.length > 100 ? [opaquePart] : value, place }, isExported);
   }
 
-  function test(words: readonly Token[]): Outcome {
+  function test(words: readonly Token[]): ConditionResult {
     const [first, second, third] = words;
     if (!first || words.length > 4) return {};
     if (first.text === '!') return negated(test(words.slice(1)));
@@ -249,7 +259,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     }
     if (words.length > 3 || !/^[!=]?=$/.test(second.text)) return {};
     const [left, right] = [expand(first), literalOf(expand(third))];
-    const equal = { holds: right === '' ? isEmpty(left) : matches(literalOf(left), right) };
+    const equal = { holds: right === '' ? isEmpty(left) : matchesGlob(literalOf(left), right) };
     return second.text === '!=' ? negated(equal) : equal;
   }
 
@@ -264,10 +274,10 @@ export function runShell(script: string, locate: (range: Range) => Place, before
 
 const isShell = ({ text }: Token): boolean => /(?:^|\/)(?:ba|da|a|z)?sh$/.test(text);
 
-const negated = ({ holds }: Outcome): Outcome => ({ holds: holds === undefined ? undefined : !holds });
+const negated = ({ holds }: ConditionResult): ConditionResult => ({ holds: holds === undefined ? undefined : !holds });
 
 /** Matches a shell glob. Returns undefined for unknown inputs, and for any wildcard other than a leading or trailing `*`. */
-function matches(subject: string | undefined, pattern: string | undefined): boolean | undefined {
+function matchesGlob(subject: string | undefined, pattern: string | undefined): boolean | undefined {
   if (pattern === '*') return true;
   const [, before, middle, after] = /^(\*?)([^*?[]*)(\*?)$/.exec(pattern ?? '?') ?? [];
   if (subject === undefined || middle === undefined) return undefined;

@@ -2,10 +2,10 @@
 import type { Place } from '../../text/positions';
 import type { HostKind } from '../formation/model';
 
-export type Text = readonly (string | Hole)[];
+export type SymbolicText = readonly (string | UnknownPart)[];
 
 /** A hole in a symbolic text: a part that the files do not determine. Equal labels mean equal values, unless `unread` is set. */
-export interface Hole {
+export interface UnknownPart {
   /** The display text, such as `<pod IP>` or `${POD_IP}`. */
   readonly label: string;
   /** The environment variable that this part is read or derived from. */
@@ -17,10 +17,10 @@ export interface Hole {
   /** The value is known to be non-empty. */
   readonly isSet?: true;
   /** The default used if the variable is empty. */
-  readonly fallback?: Text;
+  readonly fallback?: SymbolicText;
   /** The possible values, when an unknown condition chooses between them. */
-  readonly options?: readonly Text[];
-  readonly unread?: Unread;
+  readonly options?: readonly SymbolicText[];
+  readonly unread?: UnreadSource;
   readonly isSecret?: true;
   readonly isRandom?: true;
   readonly hasDot?: true;
@@ -34,14 +34,14 @@ export interface Hole {
 }
 
 /** A source that may set a value but cannot be analysed, such as a Secret or a sourced script. */
-export interface Unread {
+export interface UnreadSource {
   /** A phrase for messages, such as "it may come from the Secret `shop`". */
   readonly reason: string;
   readonly place: Place;
 }
 
 export interface Variable {
-  readonly value: Text;
+  readonly value: SymbolicText;
   /** The location of the whole assignment. */
   readonly place: Place;
   /** A shell variable that is not exported. */
@@ -53,86 +53,92 @@ export type Variables = ReadonlyMap<string, Variable>;
 /** A private-use character that marks an unknown value in a rendered template. */
 export const unknownMark = '\uE000';
 
-export const opaque: Hole = { label: '<unknown>' };
+export const opaquePart: UnknownPart = { label: '<unknown>' };
 
-export const holesIn = (text: Text): readonly Hole[] => text.filter((part) => typeof part !== 'string');
+export const unknownPartsIn = (text: SymbolicText): readonly UnknownPart[] => text.filter((part) => typeof part !== 'string');
 
-export const show = (text: Text): string => text.map((part) => (typeof part === 'string' ? part : part.label)).join('');
+export const displayText = (text: SymbolicText): string => text.map((part) => (typeof part === 'string' ? part : part.label)).join('');
 
 /** Returns the text as a string, or undefined if any part is unknown. */
-export const literalOf = (text: Text): string | undefined => (holesIn(text).every((hole) => hole.isEmpty) ? show(text) : undefined);
+export const literalOf = (text: SymbolicText): string | undefined =>
+  unknownPartsIn(text).every((hole) => hole.isEmpty) ? displayText(text) : undefined;
 
 /** Replaces variables that no file sets with their fallbacks. */
-export const withDefaults = (text: Text): Text =>
+export const withDefaults = (text: SymbolicText): SymbolicText =>
   text.flatMap((part) => (typeof part !== 'string' && part.fallback && !part.unread ? withDefaults(part.fallback) : [part]));
 
 /** Returns undefined if the text may or may not be empty. */
-export function isEmpty(text: Text): boolean | undefined {
-  const isFilled = (part: string | Hole): boolean => (typeof part === 'string' ? part !== '' : part.isSet === true);
+export function isEmpty(text: SymbolicText): boolean | undefined {
+  const isFilled = (part: string | UnknownPart): boolean => (typeof part === 'string' ? part !== '' : part.isSet === true);
   if (text.some(isFilled)) return false;
   return literalOf(text) === '' ? true : undefined;
 }
 
 /** Uses the fallback if the text is empty, like `${NAME:-fallback}`. */
-export function orElse(text: Text, fallback: Text): Text {
+export function orElse(text: SymbolicText, fallback: SymbolicText): SymbolicText {
   const empty = isEmpty(text);
   if (empty !== undefined) return empty ? fallback : text;
-  const [hole, ...rest] = holesIn(text);
-  if (!hole?.variable || rest.length > 0) return either([text, fallback]);
+  const [hole, ...rest] = unknownPartsIn(text);
+  if (!hole?.variable || rest.length > 0) return mergeAlternatives([text, fallback]);
   if (isEmpty(fallback)) return text;
   const otherwise = hole.fallback ? orElse(hole.fallback, fallback) : fallback;
   const { host: _host, ...plain } = hole;
-  const label = `\${${hole.variable}:-${show(otherwise)}}`;
-  return bounded([{ ...plain, label, fallback: otherwise, ...(isEmpty(otherwise) === false && { isSet: true }) }]);
+  const label = `\${${hole.variable}:-${displayText(otherwise)}}`;
+  return limitTextSize([{ ...plain, label, fallback: otherwise, ...(isEmpty(otherwise) === false && { isSet: true }) }]);
 }
 
 /** Merges alternative values into one text. If all are node names with the same basename, the basename stays known. */
-export function either(texts: readonly Text[]): Text {
-  const flat = texts.flatMap((text) => (text.length === 1 && holesIn(text)[0]?.options) || [text]);
-  const options = [...new Map(flat.map((text) => [show(text), text])).values()];
+export function mergeAlternatives(texts: readonly SymbolicText[]): SymbolicText {
+  const flat = texts.flatMap((text) => (text.length === 1 && unknownPartsIn(text)[0]?.options) || [text]);
+  const options = [...new Map(flat.map((text) => [displayText(text), text])).values()];
   const [first = []] = options;
   if (options.length <= 1) return first;
   const names = options.map(splitAtSign);
   const [name] = names;
-  if (name?.host && names.every(({ base, host }) => host && show(base) === show(name.base)))
-    return [...name.base, '@', ...either(names.map(({ host }) => host ?? []))];
+  if (name?.host && names.every(({ base, host }) => host && displayText(base) === displayText(name.base)))
+    return [...name.base, '@', ...mergeAlternatives(names.map(({ host }) => host ?? []))];
   const isSet = options.every((option) => isEmpty(option) === false);
-  return bounded([
-    { label: `<${options.map((option) => show(option).replace(/[<>]/g, '') || 'empty').join(' or ')}>`, options, ...(isSet && { isSet }) },
+  return limitTextSize([
+    {
+      label: `<${options.map((option) => displayText(option).replace(/[<>]/g, '') || 'empty').join(' or ')}>`,
+      options,
+      ...(isSet && { isSet }),
+    },
   ]);
 }
 
 /** Splits a node name at its first literal `@`. */
-export function splitAtSign(text: Text): { readonly base: Text; readonly host?: Text } {
+export function splitAtSign(text: SymbolicText): { readonly base: SymbolicText; readonly host?: SymbolicText } {
   const index = text.findIndex((part) => typeof part === 'string' && part.includes('@'));
   const part = text[index];
   if (typeof part !== 'string') return { base: text };
   const at = part.indexOf('@');
-  const filled = (parts: Text): Text => parts.filter((each) => each !== '');
+  const filled = (parts: SymbolicText): SymbolicText => parts.filter((each) => each !== '');
   return { base: filled([...text.slice(0, index), part.slice(0, at)]), host: filled([part.slice(at + 1), ...text.slice(index + 1)]) };
 }
 
 export const isLoopback = (host = ''): boolean => /^(?:127\.\d+\.\d+\.\d+|::1|localhost)$/.test(host);
 
 /** Replaces an oversized text with an unknown part, since a script can double a value on every line. */
-export const bounded = (text: Text): Text => (text.length > 100 || show(text).length > 2000 ? [opaque] : text);
+export const limitTextSize = (text: SymbolicText): SymbolicText =>
+  text.length > 100 || displayText(text).length > 2000 ? [opaquePart] : text;
 
 /** Converts a string to symbolic text, calling `replace` for each match of `pattern`, which must have the `g` flag. */
-export function interpolate(written: string, pattern: RegExp, replace: (match: RegExpExecArray) => Text): Text {
-  const parts: (string | Hole)[] = [];
+export function interpolate(written: string, pattern: RegExp, replace: (match: RegExpExecArray) => SymbolicText): SymbolicText {
+  const parts: (string | UnknownPart)[] = [];
   let at = 0;
   for (const match of written.matchAll(pattern)) {
     parts.push(written.slice(at, match.index), ...replace(match));
     at = match.index + match[0].length;
   }
-  return bounded([...parts, written.slice(at)].filter((part) => part !== ''));
+  return limitTextSize([...parts, written.slice(at)].filter((part) => part !== ''));
 }
 
-export const unreadHole = (reason: string, place: Place): Hole => ({ ...opaque, unread: { reason, place } });
+export const unreadPart = (reason: string, place: Place): UnknownPart => ({ ...opaquePart, unread: { reason, place } });
 
 /** Returns a variable whose value is in a secret store. `source` is a phrase such as "the Secret `shop`". */
 export const secretOf = (source: string, place: Place): Variable => ({
-  value: [{ ...unreadHole(`it comes from ${source}`, place), isSecret: true, isSet: true }],
+  value: [{ ...unreadPart(`it comes from ${source}`, place), isSecret: true, isSet: true }],
   place,
 });
 
@@ -143,7 +149,7 @@ export function readEnvFile(path: string, text: string): Variables {
     const [line, name = '', written = ''] = match;
     const place = { path, range: { start: match.index, end: match.index + line.length } };
     const value = written.trim().replace(/^(["'])(.*)\1$/, '$2');
-    variables.set(name, { value: /[$#]/.test(value) ? [unreadHole('it is computed in an env file', place)] : [value], place });
+    variables.set(name, { value: /[$#]/.test(value) ? [unreadPart('it is computed in an env file', place)] : [value], place });
   }
   return variables;
 }

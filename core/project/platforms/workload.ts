@@ -1,8 +1,8 @@
 /** The platform-independent model of a container, and heuristics for picking the containers that run this project. */
 import type { Place } from '../../text/positions';
 import type { Platform } from '../formation/model';
-import { at, type Data, entriesAt, entryPlace, itemsAt, textAt } from './documents';
-import type { Hole, Unread, Variables } from './values';
+import { type DocumentNode, entriesAt, entryPlace, itemsAt, nodeAtPath, textAt } from './documents';
+import type { UnknownPart, UnreadSource, Variables } from './values';
 
 export interface Container {
   readonly platform: Platform;
@@ -17,40 +17,40 @@ export interface Container {
   readonly dockerfile?: string;
   readonly variables: Variables;
   /** A source of further variables that could not be analysed. */
-  readonly unread?: Unread;
+  readonly unread?: UnreadSource;
   readonly replicas?: { readonly min: number; readonly max?: number; readonly place: Place; readonly origin: string };
   /** The override of the image's command. */
   readonly command?: { readonly words: readonly string[]; readonly place: Place };
   /** The override of the image's `ENTRYPOINT`. */
-  readonly entrypoint?: { readonly words: readonly string[]; readonly data: Data };
-  readonly hostname: string | Hole;
+  readonly entrypoint?: { readonly words: readonly string[]; readonly data: DocumentNode };
+  readonly hostname: string | UnknownPart;
   /** Directories that outlive the container. */
   readonly volumes: readonly { readonly directory: string; readonly place: Place }[];
   /** The location of a setting that selects a network without multicast. */
   readonly withoutMulticast?: Place;
   readonly pod?: Pod;
   /** The service definition, for a container from a Compose file. */
-  readonly service?: Data;
+  readonly service?: DocumentNode;
 }
 
 /** The texts of a project's deployment files by path. */
 export type Files = ReadonlyMap<string, string>;
 
-export interface WrittenVariable {
+export interface DeclaredVariable {
   readonly name: string;
   /** The location of the name and the value together. */
   readonly place: Place;
-  readonly value?: Data;
+  readonly value?: DocumentNode;
   /** The whole list item, which may have a `valueFrom`. */
-  readonly item?: Data;
+  readonly item?: DocumentNode;
 }
 
 /** Reads environment variables in any of three forms: `- name: X` with `value: y`, `X: y`, or `- X=y`. `text` is the file's source. */
-export function variablesIn(data: Data | undefined, text = ''): readonly WrittenVariable[] {
+export function variablesIn(data: DocumentNode | undefined, text = ''): readonly DeclaredVariable[] {
   const mapped = entriesAt(data).map(([name, value]) => ({ name, value, place: entryPlace(data?.keys?.get(name), value) }));
-  const listed = itemsAt(data).flatMap((item): WrittenVariable[] => {
+  const listed = itemsAt(data).flatMap((item): DeclaredVariable[] => {
     if (item.entries) {
-      const [key, value] = [at(item, 'name') ?? at(item, 'Name'), at(item, 'value') ?? at(item, 'Value')];
+      const [key, value] = [nodeAtPath(item, 'name') ?? nodeAtPath(item, 'Name'), nodeAtPath(item, 'value') ?? nodeAtPath(item, 'Value')];
       const name = textAt(key);
       if (!key || name === undefined) return [];
       const keyPlace = { path: key.place.path, range: key.outer };
@@ -82,13 +82,13 @@ export function environmentIn(path: string): string | undefined {
   return name === 'production' ? 'prod' : name;
 }
 
-const foreign =
+const thirdPartyImagePattern =
   /^(?:postgres|postgresql|postgis|timescaledb|mysql|mariadb|percona|redis|redis-stack|valkey|keydb|nginx|traefik|haproxy|envoy|caddy|rabbitmq|kafka|cp-kafka|zookeeper|cp-zookeeper|redpanda|elasticsearch|opensearch|kibana|grafana|prometheus|alertmanager|loki|tempo|jaeger|opentelemetry-collector|otel|minio|mongo|mongodb|cassandra|scylla|clickhouse|clickhouse-server|memcached|consul|vault|etcd|nats|mailhog|mailpit|adminer|pgadmin4?|pgbouncer|localstack|influxdb|cockroach|busybox|cadvisor|node-exporter|toxiproxy|keycloak|selenium|chrome|pulsar|couchdb|couchbase|neo4j|dynamodb-local|ethereum|geth)(?:-|$)/;
 
 /** Whether the image is a well-known third-party one, such as `postgres`, and is not named after one of the project's apps. */
-export function isForeignImage(image: string, apps: readonly string[]): boolean {
+export function isThirdPartyImage(image: string, apps: readonly string[]): boolean {
   const name = imageName(image);
-  return foreign.test(name) && !apps.some((app) => sameName(name, app));
+  return thirdPartyImagePattern.test(name) && !apps.some((app) => isNamedAfterApp(name, app));
 }
 
 /** `registry/team/my-app:1.2` → `my-app`. */
@@ -99,14 +99,15 @@ export function imageName(image: string): string {
     .toLowerCase();
 }
 
-export const dashed = (name: string): string => name.toLowerCase().replaceAll('_', '-');
+export const toKebabCase = (name: string): string => name.toLowerCase().replaceAll('_', '-');
 
 /** Whether `name` is the app's name with an optional suffix, such as `shop-web` for `shop`. Ignores case and `_` versus `-`. */
-export const sameName = (name: string, app: string): boolean => `${dashed(name)}-`.startsWith(`${dashed(app)}-`);
+export const isNamedAfterApp = (name: string, app: string): boolean => `${toKebabCase(name)}-`.startsWith(`${toKebabCase(app)}-`);
 
 const namesOf = ({ names, image }: Container): readonly string[] => [...names, ...(image === undefined ? [] : [imageName(image)])];
 
-export const isCalled = (container: Container, name: string): boolean => namesOf(container).some((each) => dashed(each) === dashed(name));
+export const containerHasName = (container: Container, name: string): boolean =>
+  namesOf(container).some((each) => toKebabCase(each) === toKebabCase(name));
 
 export const isElixirVariable = (name: string): boolean =>
   /^(?:RELEASE_(?:NODE|COOKIE|DISTRIBUTION)|ERL_|PHX_|MIX_ENV|DNS_CLUSTER_QUERY)/.test(name);
@@ -118,14 +119,14 @@ export function ownContainers(
   all: readonly Container[],
   apps: readonly string[],
 ): { readonly containers: readonly Container[]; readonly isSure: boolean } {
-  const candidates = all.filter(({ image, isBuiltHere }) => isBuiltHere ?? (image === undefined || !isForeignImage(image, apps)));
+  const candidates = all.filter(({ image, isBuiltHere }) => isBuiltHere ?? (image === undefined || !isThirdPartyImage(image, apps)));
   const imageOf = ({ image = '' }: Container): string => imageName(image);
   // Match by container and image name first, because sidecars share the workload's name.
   const byContainer = ({ names, ...rest }: Container): Container => ({ ...rest, names: names.slice(-1) });
-  const named = candidates.filter((each) => each.isBuiltHere || apps.some((app) => isCalled(byContainer(each), app)));
+  const named = candidates.filter((each) => each.isBuiltHere || apps.some((app) => containerHasName(byContainer(each), app)));
   const images = new Set(named.map(imageOf).filter((image) => /^[\w.-]+$/.test(image)));
   if (named.length > 0) return { containers: candidates.filter((each) => named.includes(each) || images.has(imageOf(each))), isSure: true };
-  const similar = candidates.filter((each) => namesOf(each).some((name) => apps.some((app) => sameName(name, app))));
+  const similar = candidates.filter((each) => namesOf(each).some((name) => apps.some((app) => isNamedAfterApp(name, app))));
   const inside = candidates.filter(({ place }) => !place.path.startsWith('../'));
   const chosen = [similar.filter(runsElixir), inside.filter(runsElixir), similar, inside].find(
     (some) => new Set(some.map(imageOf)).size === 1,
@@ -134,20 +135,20 @@ export function ownContainers(
 }
 
 /** A set of Kubernetes resources that are applied together. */
-export interface Bundle {
+export interface ResourceBundle {
   readonly environment: string;
-  readonly resources: readonly Data[];
+  readonly resources: readonly DocumentNode[];
   /** An unevaluated patch or template that may change the resources. */
-  readonly unread?: Unread;
+  readonly unread?: UnreadSource;
   /** Whether the resources come from a Helm chart, whose values can be overridden at install time. */
   readonly isChart?: true;
 }
 
 export interface Pod {
-  readonly bundle: Bundle;
+  readonly bundle: ResourceBundle;
   /** The Deployment, StatefulSet or Pod. */
-  readonly workload: Data;
-  readonly spec: Data;
-  readonly labels: Data | undefined;
-  readonly container: Data;
+  readonly workload: DocumentNode;
+  readonly spec: DocumentNode;
+  readonly labels: DocumentNode | undefined;
+  readonly container: DocumentNode;
 }

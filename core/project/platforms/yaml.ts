@@ -1,12 +1,20 @@
 /** Reads replica counts and release settings from a single YAML file, without Helm or Kustomize. */
 import type { Range } from '../../text/positions';
 import type { ReadProblem } from '../../text/problem';
-import { isForTrial } from '../manifests';
+import { isDevOrSamplePath } from '../manifests';
 import { isCompose, replicaCountsOf } from './compose';
-import { at, countOf, type Data, documentsOf, entriesAt, itemsAt, textAt, textLimit } from './documents';
+import { countOf, type DocumentNode, documentsOf, entriesAt, itemsAt, maxYamlLength, nodeAtPath, textAt } from './documents';
 import { podSpecOf, resourcesIn } from './kubernetes';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
-import { dashed, imageName, isElixirVariable, isForeignImage, sameName, variablesIn, type WrittenVariable } from './workload';
+import {
+  type DeclaredVariable,
+  imageName,
+  isElixirVariable,
+  isNamedAfterApp,
+  isThirdPartyImage,
+  toKebabCase,
+  variablesIn,
+} from './workload';
 
 export interface Workload {
   readonly count: number;
@@ -28,25 +36,25 @@ export interface DeploymentFacts {
   readonly error?: ReadProblem;
 }
 
-const nothing: DeploymentFacts = { workloads: [], settings: [] };
+const emptyFacts: DeploymentFacts = { workloads: [], settings: [] };
 
-const telling = /replicas|Replicas|scale["' ]*:|RELEASE_|ERL_|DNS_CLUSTER_QUERY/;
+const relevantKeyPattern = /replicas|Replicas|scale["' ]*:|RELEASE_|ERL_|DNS_CLUSTER_QUERY/;
 
 /** Whether a YAML file looks relevant to the deployment, but exceeds the size limit for parsing. */
 export function isTooLongYaml(path: string, text: string): boolean {
-  return text.length > textLimit && /\.ya?ml$/i.test(path) && telling.test(text);
+  return text.length > maxYamlLength && /\.ya?ml$/i.test(path) && relevantKeyPattern.test(text);
 }
 
 /** Reads a YAML file that may hold Kubernetes manifests or compose services. */
 export function readYaml(text: string, path = ''): DeploymentFacts {
   // Parse a small manifest even without relevant keys, to report its syntax errors.
   const isSmallManifest = text.length < 10_000 && /^(?:apiVersion|services):/m.test(text);
-  if (text.length > textLimit || !(isSmallManifest || telling.test(text))) return nothing;
+  if (text.length > maxYamlLength || !(isSmallManifest || relevantKeyPattern.test(text))) return emptyFacts;
   const to: Collector = { text, workloads: [], settings: [], seen: new Set() };
   const { roots, error } = documentsOf(path, text);
   for (const root of roots) {
-    if (isCompose(root)) compose(to, root);
-    else for (const each of resourcesIn(root)) manifest(to, each);
+    if (isCompose(root)) collectFromCompose(to, root);
+    else for (const each of resourcesIn(root)) collectFromManifest(to, each);
   }
   return { workloads: to.workloads, settings: to.settings, ...(error && { error }) };
 }
@@ -56,51 +64,57 @@ interface Collector {
   readonly workloads: Workload[];
   readonly settings: ReleaseSetting[];
   /** The nodes and variables already collected. YAML aliases let several services share them. */
-  readonly seen: Set<string | Data>;
+  readonly seen: Set<string | DocumentNode>;
 }
 
-function manifest(to: Collector, root: Data): void {
+function collectFromManifest(to: Collector, root: DocumentNode): void {
   const kind = textAt(root, 'kind') ?? '';
   const name = textAt(root, 'metadata', 'name');
   if (kind === 'HorizontalPodAutoscaler') {
     const target = textAt(root, 'spec', 'scaleTargetRef', 'name') ?? name;
-    for (const key of ['minReplicas', 'maxReplicas']) addWorkload(to, at(root, 'spec', key), { kind, images: [] }, target);
+    for (const key of ['minReplicas', 'maxReplicas']) addWorkload(to, nodeAtPath(root, 'spec', key), { kind, images: [] }, target);
   }
   // Count every ConfigMap: pods load them through `envFrom`, often from another file and under a generated name.
-  if (kind === 'ConfigMap') environment(to, at(root, 'data'));
+  if (kind === 'ConfigMap') collectEnvSettings(to, nodeAtPath(root, 'data'));
   const containers = itemsAt(podSpecOf(root), 'containers');
   const images = containers.flatMap((container) => textAt(container, 'image') ?? []);
-  const release = releaseIn(containers.flatMap((container) => variablesIn(at(container, 'env'))));
-  if (kind === 'Deployment' || kind === 'StatefulSet') addWorkload(to, at(root, 'spec', 'replicas'), { kind, images, release }, name);
-  for (const container of containers) environment(to, at(container, 'env'));
+  const release = releaseIn(containers.flatMap((container) => variablesIn(nodeAtPath(container, 'env'))));
+  if (kind === 'Deployment' || kind === 'StatefulSet')
+    addWorkload(to, nodeAtPath(root, 'spec', 'replicas'), { kind, images, release }, name);
+  for (const container of containers) collectEnvSettings(to, nodeAtPath(container, 'env'));
 }
 
-function compose(to: Collector, root: Data): void {
+function collectFromCompose(to: Collector, root: DocumentNode): void {
   for (const [name, service] of entriesAt(root, 'services')) {
-    const image = at(service, 'build') ? undefined : textAt(service, 'image');
-    const release = releaseIn(variablesIn(at(service, 'environment')));
+    const image = nodeAtPath(service, 'build') ? undefined : textAt(service, 'image');
+    const release = releaseIn(variablesIn(nodeAtPath(service, 'environment')));
     for (const count of replicaCountsOf(service)) addWorkload(to, count, { kind: 'compose', images: image ? [image] : [], release }, name);
-    environment(to, at(service, 'environment'));
+    collectEnvSettings(to, nodeAtPath(service, 'environment'));
   }
 }
 
-function releaseIn(variables: readonly WrittenVariable[]): string | boolean {
+function releaseIn(variables: readonly DeclaredVariable[]): string | boolean {
   const named = variables.flatMap(
     ({ name, value }) => (/^RELEASE_(?:NAME|NODE)$/.test(name) && /^\w+(?=@|$)/.exec(textAt(value) ?? '')) || [],
   );
   return named[0] ?? variables.some(({ name }) => isElixirVariable(name));
 }
 
-function addWorkload(to: Collector, data: Data | undefined, what: Omit<Workload, 'count' | 'range'>, name: string | undefined): void {
+function addWorkload(
+  to: Collector,
+  data: DocumentNode | undefined,
+  what: Omit<Workload, 'count' | 'range'>,
+  name: string | undefined,
+): void {
   const count = countOf(data);
   // Compose accepts a quoted number; Kubernetes does not.
   if (!data || count === undefined || (what.kind !== 'compose' && typeof data.scalar !== 'number')) return;
-  to.workloads.push({ ...what, count, range: data.place.range, ...(name !== undefined && { name: shown(name) }) });
+  to.workloads.push({ ...what, count, range: data.place.range, ...(name !== undefined && { name: displayName(name) }) });
 }
 
-const shown = (name: string): string => name.replace(/\uE000+/g, '…');
+const displayName = (name: string): string => name.replace(/\uE000+/g, '…');
 
-function environment(to: Collector, data: Data | undefined): void {
+function collectEnvSettings(to: Collector, data: DocumentNode | undefined): void {
   if (!data || to.seen.has(data)) return;
   to.seen.add(data);
   for (const { name, value, place } of variablesIn(data, to.text)) {
@@ -124,9 +138,9 @@ export function ownWorkloads<Found extends Workload & { readonly path: string }>
   all: readonly Found[],
   names: readonly string[],
 ): readonly Found[] {
-  const candidates = all.filter(({ images }) => images.length === 0 || !images.every((image) => isForeignImage(image, names)));
-  const called = candidates.filter((each) => namesOf(each).some((name) => names.some((own) => dashed(name) === dashed(own))));
-  const ownImages = new Set(called.flatMap(({ images }) => images.map(imageName)).filter((image) => !isForeignImage(image, names)));
+  const candidates = all.filter(({ images }) => images.length === 0 || !images.every((image) => isThirdPartyImage(image, names)));
+  const called = candidates.filter((each) => namesOf(each).some((name) => names.some((own) => toKebabCase(name) === toKebabCase(own))));
+  const ownImages = new Set(called.flatMap(({ images }) => images.map(imageName)).filter((image) => !isThirdPartyImage(image, names)));
   // A placeholder image, such as `$IMAGE`, is presumably filled in by this project's build pipeline.
   const isOwn = (each: Found): boolean =>
     called.includes(each) ||
@@ -136,7 +150,7 @@ export function ownWorkloads<Found extends Workload & { readonly path: string }>
   return candidates.filter((each) =>
     each.count > 1
       ? isOwn(each) || called.length === 0 || isNamedLike(each, names)
-      : isOwn(each) && !isForTrial(each.path.replace('templates/', '')),
+      : isOwn(each) && !isDevOrSamplePath(each.path.replace('templates/', '')),
   );
 }
 
@@ -145,4 +159,4 @@ const namesOf = ({ name, release, images }: Workload): readonly string[] =>
 
 /** Whether the workload, its release or one of its images is named after an application of this project. */
 export const isNamedLike = (workload: Workload, apps: readonly string[]): boolean =>
-  namesOf(workload).some((name) => apps.some((app) => sameName(name, app)));
+  namesOf(workload).some((name) => apps.some((app) => isNamedAfterApp(name, app)));

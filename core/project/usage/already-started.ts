@@ -1,13 +1,13 @@
 /** Determines what a `start_link` returns when its name is already registered. */
 
-import { alreadyStarted, outcomesOf } from '../../analysis/solver/outcomes';
+import { alreadyStartedResult, outcomesOf } from '../../analysis/solver/outcomes';
 import { usesVariableBoundIn } from '../../analysis/values/bindings';
 import { resultsOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isAtom, tupleItems } from '../../elixir/ir';
 
 /** `error`: the start fails; `foreign`: `{:ok, pid}` with the pid of the other process; `ignore`: `:ignore`. */
-export interface TakenAnswer {
+export interface NameTakenResult {
   readonly kind: 'error' | 'foreign' | 'ignore';
   /** The returned expression. */
   readonly at: Expr;
@@ -17,12 +17,12 @@ export interface TakenAnswer {
  * Classifies what the enclosing function returns when `start` fails with `:already_started`. Returns undefined if that is unknown or fits
  * no single kind.
  */
-export function answerWhenTaken(file: FileFacts, start: Call): TakenAnswer | undefined {
-  const outcomes = outcomesOf(file, start, alreadyStarted);
+export function resultWhenNameTaken(file: FileFacts, start: Call): NameTakenResult | undefined {
+  const outcomes = outcomesOf(file, start, alreadyStartedResult);
   const fails = outcomes.some(({ kind }) => kind === 'returned' || kind === 'unmatched');
   const { branch } = outcomes.find(({ kind }) => kind === 'named') ?? outcomes.find(({ kind }) => kind === 'taken') ?? {};
   if (!branch || branch.guard) return fails && !branch ? { kind: 'error', at: start } : undefined;
-  const answers = resultsOf(branch.body).map((at): TakenAnswer | undefined => {
+  const answers = resultsOf(branch.body).map((at): NameTakenResult | undefined => {
     const [tag, value] = tupleItems(at, 2);
     if (isAtom(tag, 'ok') && value?.kind === 'variable' && usesVariableBoundIn(file, value, branch.pattern.range))
       return { kind: 'foreign', at };

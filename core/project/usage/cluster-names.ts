@@ -1,15 +1,15 @@
 /** Finds where cluster-wide process names are registered and looked up. */
 
 import { defineFlow } from '../../analysis/solver/flow';
-import { described, perModule } from '../../analysis/summaries/descriptions';
+import { lookUpDescription, perModule } from '../../analysis/summaries/descriptions';
 import type { Code } from '../../analysis/summaries/project-code';
 import { callBehind } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { type Flow, parameterAt } from '../../analysis/values/flow/backward';
-import { each } from '../../analysis/values/flow/parts';
-import { namesProcess } from '../../analysis/values/name-words';
+import { withPath } from '../../analysis/values/flow/parts';
+import { isPidOrRefName } from '../../analysis/values/name-words';
 import { comesOnlyFrom, mayComeFrom, originsOf } from '../../analysis/values/origins';
 import { optionDefault } from '../../analysis/values/process-state';
 import {
@@ -26,16 +26,16 @@ import { type Call, type Expr, isAlias } from '../../elixir/ir';
 import { type Memo, memoIn } from '../../incremental/reads';
 import {
   argumentOf,
-  functionsThat,
+  clusterRegistryModules,
   functionsWhere,
+  functionsWithEffect,
   knownBehaviours,
   libraryFunctionOf,
-  modulesThat,
-  registries,
+  modulesWithEffect,
 } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
 import type { ProjectFacts } from '../project';
-import { answerWhenTaken, type TakenAnswer } from './already-started';
+import { type NameTakenResult, resultWhenNameTaken } from './already-started';
 
 /** A name such as `{:global, name}` or `{:via, Horde.Registry, {registry, name}}`. */
 export interface ClusterName {
@@ -44,81 +44,86 @@ export interface ClusterName {
   /** `term` is the registered key, and `at` the whole name tuple. If another module builds the name, both are the call to that module. */
   readonly term: Expr;
   readonly at: Expr;
-  readonly made?: MadeName;
+  readonly made?: NameFromOtherFile;
   /** Another branch gives the process a local name. */
   readonly isConditional?: boolean;
 }
 
 /** A name built in another file, with the location of its tuple. */
-interface MadeName extends Place {
+interface NameFromOtherFile extends Place {
   readonly registry: string;
-  readonly shared: ReturnType<typeof isSharedName>;
+  readonly shared: ReturnType<typeof nameSharingOf>;
   readonly isOfThisNode: boolean;
 }
 
 /** Returns the cluster-wide name that the expression evaluates to, following the module's variables, attributes and functions. */
 export function clusterNameOf(file: FileFacts, e: Expr): ClusterName | undefined {
   const at = definitionOf(file, optionDefault(definitionOf(file, e)) ?? e);
-  return at.kind === 'tuple' ? writtenName(at) : undefined;
+  return at.kind === 'tuple' ? parseNameTuple(at) : undefined;
 }
 
-const names: Flow<Omit<MadeName, keyof Place>> = {
+const clusterNameFlow: Flow<Omit<NameFromOtherFile, keyof Place>> = {
   from(file, e, path) {
-    const name = e.kind === 'tuple' && path.length === 0 && writtenName(e);
-    return name && { registry: name.registry, shared: isSharedName(file, name.term), isOfThisNode: isOfThisNode(file, name) };
+    const name = e.kind === 'tuple' && path.length === 0 && parseNameTuple(e);
+    return name && { registry: name.registry, shared: nameSharingOf(file, name.term), isOfThisNode: isNodeSpecificName(file, name) };
   },
-  besides: (_file, e, path) => each([optionDefault(e)], path),
+  besides: (_file, e, path) => withPath([optionDefault(e)], path),
 };
-const ownNames = defineFlow('own process names', { ...names, crosses: ['result'], stopAt: (file, e) => !!parameterAt(file, e) });
-const givenNames = defineFlow('given process names', { ...names, crosses: ['result', 'caller', 'argument'] });
+const ownNameFlow = defineFlow('own process names', {
+  ...clusterNameFlow,
+  crosses: ['result'],
+  stopAt: (file, e) => !!parameterAt(file, e),
+});
+const passedNameFlow = defineFlow('given process names', { ...clusterNameFlow, crosses: ['result', 'caller', 'argument'] });
 
 /** Like `clusterNameOf`, but also follows branches and calls into other files. Does not follow parameters to their callers. */
-export function nameBehind(file: FileFacts, e: Expr, project?: ProjectFacts): ClusterName | undefined {
-  const { sources, ends } = ownNames.into(file, e, project?.code);
+export function traceClusterName(file: FileFacts, e: Expr, project?: ProjectFacts): ClusterName | undefined {
+  const { sources, ends } = ownNameFlow.into(file, e, project?.code);
   if (!sources[0]) return undefined;
   const { expr, exit, found, at } = sources[0];
-  const name = expr?.kind === 'tuple' ? writtenName(expr) : { registry: found.registry, term: exit, at: exit, made: { ...found, ...at } };
+  const name =
+    expr?.kind === 'tuple' ? parseNameTuple(expr) : { registry: found.registry, term: exit, at: exit, made: { ...found, ...at } };
   return name && { ...name, isConditional: ends.has('literal') };
 }
 
 /** Whether the name contains a node-specific value: `node()`, `self()` or a reference. */
-export function isOfThisNode(file: FileFacts, { term, made }: ClusterName): boolean {
+export function isNodeSpecificName(file: FileFacts, { term, made }: ClusterName): boolean {
   return made?.isOfThisNode ?? containedIn(file, term).some((part) => mayComeFrom(file, part, 'this-node', 'self', 'reference'));
 }
 
-export function writtenName(at: Expr & { readonly kind: 'tuple' }): ClusterName | undefined {
+export function parseNameTuple(at: Expr & { readonly kind: 'tuple' }): ClusterName | undefined {
   const [tag, second, third] = at.items;
   if (tag?.kind !== 'atom' || !second) return undefined;
   if (tag.value === 'global' && at.items.length === 2) return { registry: ':global', term: second, at };
   if (tag.value !== 'via' || !third) return undefined;
   const registry = second.kind === 'alias' ? second.name : second.kind === 'atom' ? `:${second.value}` : '';
-  return registries.includes(registry) ? { registry, term: third, at } : undefined;
+  return clusterRegistryModules.includes(registry) ? { registry, term: third, at } : undefined;
 }
 
-const starters = [
+const processStartModules = [
   'Agent',
   'PartitionSupervisor',
   ...[...knownBehaviours].flatMap(([name, { isProcess }]) => (isProcess ? name : [])),
-  ...modulesThat('starts child'),
+  ...modulesWithEffect('starts child'),
 ];
 
 /** Returns the name passed to a call like `GenServer.start_link(module, argument, name: …)`, if it is cluster-wide. */
 export function nameOfStart(file: FileFacts, call: Call, project?: ProjectFacts): ClusterName | undefined {
   const name = nameGivenBy(file, call);
-  return name && nameBehind(file, name, project);
+  return name && traceClusterName(file, name, project);
 }
 
 function nameGivenBy(file: FileFacts, call: Call): Expr | undefined {
   const { module, args } = call;
   if (!/^start(?:_link|_monitor)?$/.test(call.name) || module === undefined) return undefined;
   if (module === ':gen_statem' || module === ':gen_server') return args.length === 4 ? args[0] : undefined;
-  const last = starters.includes(module) ? args.at(-1) : undefined;
+  const last = processStartModules.includes(module) ? args.at(-1) : undefined;
   return last && optionsIn(file, last).get('name');
 }
 
 /** Returns the cluster-wide name that a module's `start_link` registers, with its location. */
-export function placeOfClusterName(file: FileFacts, code: Code, module: string): MadeName | undefined {
-  const [name] = (described(file, code, module, startNamesIn) ?? []).flatMap(({ path, id }) => ownNames.at(code, path, id));
+export function placeOfClusterName(file: FileFacts, code: Code, module: string): NameFromOtherFile | undefined {
+  const [name] = (lookUpDescription(file, code, module, startNamesIn) ?? []).flatMap(({ path, id }) => ownNameFlow.at(code, path, id));
   return name && { ...name.found, ...name.at };
 }
 
@@ -137,7 +142,7 @@ export interface NamedStart {
   readonly call: Call;
   readonly name: ClusterName;
   /** The result of `start_link` if the name is already registered. Absent if it is unknown or handled in another way. */
-  readonly taken?: TakenAnswer;
+  readonly taken?: NameTakenResult;
 }
 
 /** Returns the file's `start_link` functions that register a cluster-wide name, in source order. */
@@ -146,7 +151,7 @@ export function namedStartsIn(file: FileFacts, project?: ProjectFacts): readonly
   for (const call of [...file.calls.values()].flat()) {
     const clause = /^start/.test(call.name) ? functionClauseOf(file, call) : undefined;
     const name = clause?.def.name === 'start_link' ? nameOfStart(file, call, project) : undefined;
-    const taken = clause && name && answerWhenTaken(file, call);
+    const taken = clause && name && resultWhenNameTaken(file, call);
     if (clause && name) found.push({ clause, call, name, ...(taken && { taken }) });
   }
   return found.sort((a, b) => a.call.range.start - b.call.range.start);
@@ -156,10 +161,10 @@ export function namedStartsIn(file: FileFacts, project?: ProjectFacts): readonly
  * Returns `same` if the name consists of constants and settings, and so is equal on every node. Returns `given` if it also depends on the
  * caller's input, and undefined otherwise.
  */
-export function isSharedName(file: FileFacts, term: Expr): 'same' | 'given' | undefined {
+export function nameSharingOf(file: FileFacts, term: Expr): 'same' | 'given' | undefined {
   let shared: 'same' | 'given' = 'same';
   for (const part of containedIn(file, term)) {
-    if (part.kind === 'variable' && namesProcess(part.name)) return undefined;
+    if (part.kind === 'variable' && isPidOrRefName(part.name)) return undefined;
     for (const origin of originsOf(file, part)) {
       if (origin.kind === 'parameter' || origin.kind === 'field') shared = 'given';
       else if (origin.kind !== 'constant' && origin.kind !== 'setting') return undefined;
@@ -169,10 +174,10 @@ export function isSharedName(file: FileFacts, term: Expr): 'same' | 'given' | un
 }
 
 /** Like `nameSharingOf`, for a `ClusterName`. If a function in another file builds the name, also checks the arguments passed to it. */
-export function isSharedClusterName(file: FileFacts, { term, made }: ClusterName): 'same' | 'given' | undefined {
-  const shared = made ? made.shared : isSharedName(file, term);
+export function clusterNameSharingOf(file: FileFacts, { term, made }: ClusterName): 'same' | 'given' | undefined {
+  const shared = made ? made.shared : nameSharingOf(file, term);
   if (!made || term.kind !== 'call' || shared !== 'given') return shared;
-  const given = term.args.map((arg) => isSharedName(file, arg));
+  const given = term.args.map((arg) => nameSharingOf(file, arg));
   if (given.includes(undefined)) return undefined;
   return given.every((each) => each === 'same') ? 'same' : 'given';
 }
@@ -189,11 +194,11 @@ export interface Registration {
 }
 
 /** Every function that registers a name, for triggers. */
-export const registrars = functionsThat('registers name');
+export const registerFunctions = functionsWithEffect('registers name');
 
 /** Returns the file's explicit registration calls in source order. Excludes `name:` options. */
 export function registrationsIn(file: FileFacts, within?: ModuleDef, project?: ProjectFacts): readonly Registration[] {
-  return callsTo(file, registrars, within).flatMap((call): Registration[] => {
+  return callsTo(file, registerFunctions, within).flatMap((call): Registration[] => {
     const [name, process, resolver] = (['name', 'process', 'resolver'] as const).map((part) =>
       argumentOf(call, part, project?.code.versions),
     );
@@ -209,7 +214,7 @@ export function starterOf(file: FileFacts, registration: Call): Call | undefined
 
 /** Returns where the module's own process gets a cluster-wide name, by registering itself or through `start_link`. */
 export function ownRegistration(file: FileFacts, module: ModuleDef, project?: ProjectFacts): OwnRegistration | undefined {
-  return memoIn(ownRegistrations(module), project ?? module, () => findOwnRegistration(file, module, project));
+  return memoIn(ownRegistrationCache(module), project ?? module, () => findOwnRegistration(file, module, project));
 }
 
 interface OwnRegistration {
@@ -218,7 +223,7 @@ interface OwnRegistration {
 }
 
 /** A per-module cache keyed by project. The module itself is the key if there is no project. */
-const ownRegistrations = onceFor((_: ModuleDef) => new WeakMap<object, Memo<OwnRegistration | undefined>>());
+const ownRegistrationCache = onceFor((_: ModuleDef) => new WeakMap<object, Memo<OwnRegistration | undefined>>());
 
 function findOwnRegistration(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): OwnRegistration | undefined {
   for (const { call, registry, process } of registrationsIn(file, module, project)) {
@@ -229,7 +234,7 @@ function findOwnRegistration(file: FileFacts, module: ModuleDef, project: Projec
     const name = nameOfStart(file, call, project);
     if (name) return { registry: name.registry, at: name.at };
     const options = /^start(?:_link)?$/.test(call.name) ? call.args[2] : undefined;
-    const given = options && givenNames.into(file, options, project?.code, ['.name']).sources[0];
+    const given = options && passedNameFlow.into(file, options, project?.code, ['.name']).sources[0];
     if (given) return { registry: given.found.registry, at: options };
   }
   return undefined;
@@ -245,7 +250,7 @@ export interface Lookup {
 }
 
 /** Every function that looks a name up, for triggers. */
-export const lookups: readonly string[] = [...functionsWhere(({ absent }) => absent !== undefined), 'GenServer.whereis/1'];
+export const lookupFunctions: readonly string[] = [...functionsWhere(({ absent }) => absent !== undefined), 'GenServer.whereis/1'];
 
 /** Parses a call as a cluster-wide name lookup, or returns undefined if it is not one. */
 export function lookupOf(file: FileFacts, call: Call): Lookup | undefined {
@@ -258,12 +263,12 @@ export function lookupOf(file: FileFacts, call: Call): Lookup | undefined {
   return name && { call, registry: name.registry, name: name.term, absent: 'nil' };
 }
 
-const asksNodeOf = onceFor(
+const callsNodeOfPid = onceFor(
   (clause: FunctionClause, file: FileFacts) => callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause).length > 0,
 );
 
 /** Whether the function clause around `e` calls `node/1`, which suggests that it distinguishes local from remote processes. */
-export function tellsNodesApart(file: FileFacts, e: Expr): boolean {
+export function checksNodeOfPid(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e);
-  return clause !== undefined && asksNodeOf(clause, file);
+  return clause !== undefined && callsNodeOfPid(clause, file);
 }

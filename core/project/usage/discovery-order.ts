@@ -1,7 +1,7 @@
 /** Determines which children start before and after node discovery in the supervision tree. */
 
-import { callSiteOf, depth, searchFor } from '../../analysis/calls/call-graph';
-import { type Makeup, makeupOf, merged } from '../../analysis/calls/value-composition';
+import { callSiteOf, defineCallSearch, maxCallDepth } from '../../analysis/calls/call-graph';
+import { compositionOf, mergeCompositions, type ValueComposition } from '../../analysis/calls/value-composition';
 import type { Code } from '../../analysis/summaries/project-code';
 import { bodiesOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, functionsIn, moduleOf } from '../../elixir/facts';
@@ -17,17 +17,17 @@ const discoveryChildren: readonly string[] = [supervisor, dnsClusterChild];
 /** Returns the calls that pass a child list to a supervisor. */
 export const supervisorCallsIn = (file: FileFacts): readonly Call[] => callsTo(file, ['Supervisor.start_link/2', 'Supervisor.init/2']);
 
-function childMakeupIn(file: FileFacts): readonly Makeup[] {
+function childMakeupIn(file: FileFacts): readonly ValueComposition[] {
   const lists = supervisorCallsIn(file).flatMap(({ args }) => args.slice(0, 1));
   const returned = functionsIn(file).flatMap((def) => (def.kind === 'def' ? bodiesOf(def) : []));
-  return [makeupOf(file, lists), makeupOf(file, returned)];
+  return [compositionOf(file, lists), compositionOf(file, returned)];
 }
 
 /** Whether the module is a discovery process, or a supervisor or helper of the project that lists one. */
-export function startsDiscovery(code: Code, module: string, hops = depth - 1): boolean {
+export function startsDiscovery(code: Code, module: string, hops = maxCallDepth - 1): boolean {
   if (discoveryChildren.includes(module)) return true;
   if (hops === 0 || !code.moduleNamed(module)) return false;
-  const { modules, calls } = merged(code.gatherAt(module, childMakeupIn));
+  const { modules, calls } = mergeCompositions(code.gatherAt(module, childMakeupIn));
   const isSupervisor = code.moduleNamed(module)?.behaviours.includes('Supervisor');
   const named = new Set([...modules, ...calls.map((name) => splitName(name).module)]);
   return [...named].some((each) => each !== module && startsDiscovery(code, each, isSupervisor ? hops - 1 : 0));
@@ -49,7 +49,7 @@ export function precedesDiscoveryIn(code: Code, order: readonly string[], child:
 }
 
 /** Whether a child starts before discovery under their nearest common supervisor. Returns undefined if that is unknown. */
-export function startsBeforeDiscovery(project: ProjectFacts, child: string, hops = depth): boolean | undefined {
+export function startsBeforeDiscovery(project: ProjectFacts, child: string, hops = maxCallDepth): boolean | undefined {
   const [place] = project.children.get(child) ?? [];
   if (place?.supervisor === undefined || hops === 0) return undefined;
   const list = project.code
@@ -67,15 +67,15 @@ export const connectFunctions: readonly string[] = [
   ':net_kernel.hidden_connect_node',
 ];
 
-const connectsSeveral = /^(?::net_adm\.(?:world|world_list|ping_list)|Supervisor\.start_(?:link|child))$/;
+const bulkConnectPattern = /^(?::net_adm\.(?:world|world_list|ping_list)|Supervisor\.start_(?:link|child))$/;
 
-const connects = (name: string): boolean =>
-  connectFunctions.includes(name) || connectsSeveral.test(name) || discoveryChildren.some((child) => name === `${child}.start_link`);
+const isConnectingFunction = (name: string): boolean =>
+  connectFunctions.includes(name) || bulkConnectPattern.test(name) || discoveryChildren.some((child) => name === `${child}.start_link`);
 
-const connecting = searchFor(/connect|ping|world|start_link|start_child/, (_code, { calls }) => connects(calls));
+const findConnectingCall = defineCallSearch(/connect|ping|world|start_link|start_child/, (_code, { calls }) => isConnectingFunction(calls));
 
 /** Whether the call may connect nodes. Starting a supervisor or child counts, since that may start discovery. */
 export function mayConnect(code: Code, file: FileFacts, call: Call): boolean {
   const sites = [call, ...call.args.filter((arg) => arg.kind === 'capture')].flatMap((each) => callSiteOf(file, each) ?? []);
-  return sites.some((site) => connecting(code, site) !== undefined);
+  return sites.some((site) => findConnectingCall(code, site) !== undefined);
 }

@@ -16,7 +16,7 @@ export function replaceableNodeList(file: FileFacts, list: Expr): Expr | undefin
   const isTested = usesOfValue(file, visible).some(
     (use) =>
       (use.kind === 'matched' && use.at.kind !== 'arrow') ||
-      (use.kind === 'operand' && (use.by.kind === 'call' ? asksWhoIsUp.test(use.by.name) : use.by.kind === 'binary')),
+      (use.kind === 'operand' && (use.by.kind === 'call' ? livenessTestPattern.test(use.by.name) : use.by.kind === 'binary')),
   );
   if (isTested) return undefined;
   const home = functionClauseOf(file, visible);
@@ -28,4 +28,4 @@ export function replaceableNodeList(file: FileFacts, list: Expr): Expr | undefin
     : undefined;
 }
 
-const asksWhoIsUp = /^(?:length|count|empty\?|member\?|hd)$/;
+const livenessTestPattern = /^(?:length|count|empty\?|member\?|hd)$/;

@@ -1,7 +1,7 @@
 /** Whether a process that is called may be on another node. */
 
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
-import { each } from '../../analysis/values/flow/parts';
+import { withPath } from '../../analysis/values/flow/parts';
 import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Expr, isAtom, isVariable, tupleItems, type Variable } from '../../elixir/ir';
@@ -17,9 +17,9 @@ export type Remoteness = 'node' | 'server' | undefined;
  * Returns `node` for a cluster-wide name, or for `{name, node}` where the second item comes from the node list or looks like a node.
  * Returns `server` for other pairs that may be remote. Follows parameters to the calls in the file.
  */
-export const remotenessOf = (file: FileFacts, e: Expr): Remoteness => traceBack(file, targets, [[e, []]]).sources[0]?.found;
+export const remotenessOf = (file: FileFacts, e: Expr): Remoteness => traceBack(file, remoteTargetFlow, [[e, []]]).sources[0]?.found;
 
-const targets: Flow<'node' | 'server'> = {
+const remoteTargetFlow: Flow<'node' | 'server'> = {
   limit: 100,
   from(file, e, path) {
     if (path.length > 0) return undefined;
@@ -28,7 +28,8 @@ const targets: Flow<'node' | 'server'> = {
       ? 'node'
       : name && node && !functionClauseOf(file, e)?.clause.patterns.includes(e) && remotenessOfPair(file, name, node);
   },
-  beyond: (file, { at: { e, path } }) => (e.kind === 'variable' && !functionClauseOf(file, e) ? each(passedAs(file, e), path) : undefined),
+  beyond: (file, { at: { e, path } }) =>
+    e.kind === 'variable' && !functionClauseOf(file, e) ? withPath(argumentsPassedFor(file, e), path) : undefined,
 };
 
 function remotenessOfPair(file: FileFacts, name: Expr, node: Expr): Remoteness {
@@ -42,16 +43,16 @@ function remotenessOfPair(file: FileFacts, name: Expr, node: Expr): Remoteness {
 }
 
 /** Returns the arguments that the file's calls pass for a parameter of a function defined by a custom macro such as `defun`. */
-function passedAs(file: FileFacts, parameter: Variable): readonly (Expr | undefined)[] {
+function argumentsPassedFor(file: FileFacts, parameter: Variable): readonly (Expr | undefined)[] {
   const macro = [...ancestorsOf(file, parameter)].find((e) => e.kind === 'call' && e.blocks && e.name.startsWith('def'));
-  const head = macro?.kind === 'call' && macro.args[0] ? plain(macro.args[0]) : undefined;
+  const head = macro?.kind === 'call' && macro.args[0] ? stripAnnotations(macro.args[0]) : undefined;
   if (head?.kind !== 'call') return [];
-  const index = head.args.findIndex((each) => isVariable(plain(each), parameter.name));
+  const index = head.args.findIndex((each) => isVariable(stripAnnotations(each), parameter.name));
   const calls = [...file.calls].flatMap(([name, all]) => (name.endsWith(`.${head.name}`) ? all : []));
   return calls.flatMap(({ args }) => (args.length === head.args.length ? [args[index]] : []));
 }
 
 /** Strips `:: type`, `when` guards and `\\` defaults from a function head or parameter. */
-function plain(e: Expr): Expr {
-  return e.kind === 'binary' && /^(?:::|when|\\\\)$/.test(e.operator) ? plain(e.left) : e;
+function stripAnnotations(e: Expr): Expr {
+  return e.kind === 'binary' && /^(?:::|when|\\\\)$/.test(e.operator) ? stripAnnotations(e.left) : e;
 }

@@ -9,11 +9,11 @@ import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/f
 import type { ProjectContext } from '../project';
 
 /** Remote call functions that wait forever unless given a timeout. */
-export const endless = functionsWhere(({ endless }) => endless);
+export const noTimeoutFunctions = functionsWhere(({ endless }) => endless);
 
 /** Returns the remote calls that wait for a reply without a timeout. */
-export function endlessCalls(file: FileFacts): readonly Call[] {
-  return callsTo(file, endless).filter((call) => {
+export function callsWithoutTimeout(file: FileFacts): readonly Call[] {
+  return callsTo(file, noTimeoutFunctions).filter((call) => {
     const known = libraryFunctionOf(call);
     if (optionsWithoutTimeout(file, call)) return true;
     if (!known?.endless?.includes(call.args.length)) return false;
@@ -33,7 +33,7 @@ export function optionsWithoutTimeout(file: FileFacts, call: Call): Expr | undef
 }
 
 /** Whether the target of a remote call is the local node in every branch and for every caller. */
-export function isLocal(file: FileFacts, call: Call): boolean {
+export function targetsLocalNode(file: FileFacts, call: Call): boolean {
   const target = argumentOf(call, 'node') ?? call.args[0];
   return target !== undefined && isThisNode(bindingOf(file, target)?.at ?? target, file, target);
 }
@@ -48,7 +48,7 @@ export function isInteractive(file: FileFacts, e: Expr): boolean {
 }
 
 /** Whether `e` is inside one of the functions configured as `rpcWrappers`. */
-export function isWrapper(file: FileFacts, e: Expr, context: ProjectContext): boolean {
+export function isInRpcWrapper(file: FileFacts, e: Expr, context: ProjectContext): boolean {
   const def = functionClauseOf(file, e)?.def;
   return def !== undefined && context.rpcWrappers.includes(`${def.module.name}.${def.name}`);
 }

@@ -3,8 +3,8 @@
 import { mayComeFrom } from '../../analysis/values/origins';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
-import { libraryFunctionOf, type Versions } from '../../libraries/functions';
-import { writtenName } from './cluster-names';
+import { type IsVersionBefore, libraryFunctionOf } from '../../libraries/functions';
+import { parseNameTuple } from './cluster-names';
 
 export interface Sink {
   readonly call: Call;
@@ -18,12 +18,12 @@ export interface Sink {
 const storeWrite = /^(?:storage|repo)\.insert$/;
 
 /** Every call of the file through which values leave this VM. */
-export function sinksIn(file: FileFacts, versions?: Versions): readonly Sink[] {
+export function sinksIn(file: FileFacts, versions?: IsVersionBefore): readonly Sink[] {
   const sinks = [...file.calls.values()].flat().flatMap((call) => sinkOf(file, call, versions) ?? []);
   return sinks.filter(({ data }) => data.length > 0).sort((a, b) => a.call.range.start - b.call.range.start);
 }
 
-function sinkOf(file: FileFacts, call: Call, versions: Versions | undefined): Sink | undefined {
+function sinkOf(file: FileFacts, call: Call, versions: IsVersionBefore | undefined): Sink | undefined {
   if (call.module === undefined) {
     const receiver = call.receiver;
     const named = receiver && 'name' in receiver && typeof receiver.name === 'string' ? receiver.name : '';
@@ -51,7 +51,7 @@ function sinkOf(file: FileFacts, call: Call, versions: Versions | undefined): Si
 export function isRemoteTarget(file: FileFacts, e: Expr | undefined): boolean {
   if (e?.kind !== 'tuple') return false;
   const [first, second] = e.items;
-  if (e.items.length === 3) return writtenName(e) !== undefined;
+  if (e.items.length === 3) return parseNameTuple(e) !== undefined;
   if (e.items.length !== 2 || !first || !second || isAtom(first, 'local')) return false;
   return !isAtom(first, 'global') || ![...descendants(second)].some((part) => mayComeFrom(file, part, 'self', 'reference'));
 }

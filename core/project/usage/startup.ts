@@ -1,7 +1,7 @@
 /** Detects code that runs during application or process startup. */
 
 import { type CallSite, callSiteOf } from '../../analysis/calls/call-graph';
-import { someWayTo } from '../../analysis/solver/ways';
+import { findOnSomeCallPath } from '../../analysis/solver/call-paths';
 import { codeAround } from '../../analysis/summaries/project-code';
 import type { Summary } from '../../analysis/summaries/summary';
 import type { FileFacts } from '../../elixir/facts';
@@ -15,5 +15,5 @@ export const isAtStart = ({ function: { callback } }: CallSite): boolean | undef
 /** Returns an `Application.start/2`, `init/1` or `handle_continue/2` callback that reaches the call, possibly through a task. */
 export function startCallbackOf(file: FileFacts, call: Call, { project }: ProjectContext): Summary | undefined {
   const site = callSiteOf(file, call);
-  return site && someWayTo(codeAround(file, project), site, isAtStart)?.function;
+  return site && findOnSomeCallPath(codeAround(file, project), site, isAtStart)?.function;
 }

@@ -7,20 +7,20 @@ import { neverConnecting } from '../../libraries/others';
 import { dnsClusterPackage } from '../../libraries/phoenix';
 import { isInProduction } from '../../project/environment';
 import { code } from '../../text/markdown';
-import { continued, enumerated } from '../../text/words';
+import { joinWithAnd, lowercaseFirst } from '../../text/words';
 import type { ReviewedCluster, ReviewFacts } from '../facts';
 import { type Answer, type Point, placeOf } from '../points';
 import { signText } from '../prose';
 
-export function clustering({ cluster, scope }: ReviewFacts): Answer {
-  const [summary, points] = cluster.evidence === 'signs' ? clustered(cluster) : notClustered(cluster);
+export function clusteringAnswer({ cluster, scope }: ReviewFacts): Answer {
+  const [summary, points] = cluster.evidence === 'signs' ? describeCluster(cluster) : describeUnclustered(cluster);
   const unread = [
     ...scope.uncovered.filter(({ name }) => !neverConnecting.test(name)),
     ...scope.wrappers.filter(({ name, isPresumed }) => !isPresumed && !scope.uncovered.some((each) => each.name === name)),
     ...scope.pathDependencies.filter(({ isRead }) => !isRead),
   ];
   const isOpen = unread.length > 0 && cluster.discovery.every(({ state }) => state === 'not started') && cluster.declared !== false;
-  const text = `Not read, and may connect nodes: ${enumerated(unread.map(({ name }) => code(name)))}.`;
+  const text = `Not read, and may connect nodes: ${joinWithAnd(unread.map(({ name }) => code(name)))}.`;
   return {
     id: 'clustering-strategy',
     title: 'Clustering strategy',
@@ -30,9 +30,9 @@ export function clustering({ cluster, scope }: ReviewFacts): Answer {
   };
 }
 
-type Told = readonly [summary: string, points: readonly Point[]];
+type SummaryAndPoints = readonly [summary: string, points: readonly Point[]];
 
-function notClustered({ evidence, declared, signs, replicas }: ReviewedCluster): Told {
+function describeUnclustered({ evidence, declared, signs, replicas }: ReviewedCluster): SummaryAndPoints {
   if (declared === false) return ['Not reviewed as a cluster: `.netsplit.json` has `"cluster": false`.', []];
   const declare = 'If it runs as a cluster, set `"cluster": true` in `.netsplit.json`.';
   if (signs.length > 0)
@@ -40,7 +40,7 @@ function notClustered({ evidence, declared, signs, replicas }: ReviewedCluster):
       `Not reviewed as a cluster: the deployment files ask for one instance${replicas.length > 1 ? ' of each workload' : ''}. ${declare}`,
       [
         { text: 'One instance.', at: replicas.map(placeOf) },
-        { text: `Signs of a cluster: ${enumerated(signs.map(({ what }) => signText(what)))}.`, at: signs.map(placeOf) },
+        { text: `Signs of a cluster: ${joinWithAnd(signs.map(({ what }) => signText(what)))}.`, at: signs.map(placeOf) },
       ],
     ];
   if (evidence === 'package')
@@ -59,20 +59,20 @@ export const transportOf = ({ libraries }: ReviewedCluster): string | undefined 
  * Whether the only sign of a cluster is weak: every generated Phoenix application has `dns_cluster`, and a `:global` name also works on one
  * node.
  */
-const isPossible = ({ signs: [only, other], discovery }: ReviewedCluster): boolean =>
+const hasOnlyWeakSign = ({ signs: [only, other], discovery }: ReviewedCluster): boolean =>
   !other && (only?.what === '{:global, name}' || (only?.what === dnsClusterPackage && discovery.every(({ state }) => state !== 'started')));
 
 /** Whether the files fail to show that the nodes ever connect. */
 export const mayRunAlone = (cluster: ReviewedCluster): boolean =>
   cluster.evidence !== 'signs' ||
   cluster.package !== undefined ||
-  isPossible(cluster) ||
+  hasOnlyWeakSign(cluster) ||
   (!cluster.declared && cluster.connects.length === 0 && cluster.discovery.every(({ state }) => state === 'not started'));
 
 function briefOf(cluster: ReviewedCluster): string {
   const { package: itself, topologies, discovery, connects, notMeshed, scale, signs } = cluster;
   if (itself) return 'A package: the application that uses it forms the cluster.';
-  if (isPossible(cluster)) return `Possibly a cluster: it has ${signText(signs[0]?.what ?? '')}, which also works on one node.`;
+  if (hasOnlyWeakSign(cluster)) return `Possibly a cluster: it has ${signText(signs[0]?.what ?? '')}, which also works on one node.`;
   const transport = transportOf(cluster);
   const kind = transport
     ? `Depends on ${transport}`
@@ -89,11 +89,11 @@ function briefOf(cluster: ReviewedCluster): string {
   const otherwise =
     connects.length > 0 ? 'The code connects to or pings nodes itself.' : 'How the nodes find each other was not recognised.';
   const mayBeOwn = connects.length > 0 && discovery.every(({ state }) => state !== 'started');
-  const size = scale ? `; ${continued(scaleText(scale))}` : '';
+  const size = scale ? `; ${lowercaseFirst(scaleText(scale))}` : '';
   return `${kind}${size}. ${finders.length > 0 ? `Discovery: ${[...new Set(finders)].join('; ')}.${mayBeOwn ? ` ${otherwise}` : ''}` : otherwise}`;
 }
 
-function clustered(cluster: ReviewedCluster): Told {
+function describeCluster(cluster: ReviewedCluster): SummaryAndPoints {
   const { package: itself, topologies, discovery, connects, notMeshed } = cluster;
   const mesh = `Distributed Erlang, ${notMeshed ? 'with a setting that turns automatic meshing off' : 'by default a full mesh'}`;
   const transport = transportOf(cluster);
@@ -104,12 +104,12 @@ function clustered(cluster: ReviewedCluster): Told {
   ];
   const finders =
     found.length > 0
-      ? `Node discovery: ${enumerated(found)}.`
+      ? `Node discovery: ${joinWithAnd(found)}.`
       : `No ${discovery.length > 0 ? 'running discovery' : 'known discovery library'} was found${connects.length > 0 ? '' : ', so how the nodes connect is unknown'}.`;
   const isIdle = discovery.some(({ library, state }) => state === 'not started' && packageOf(library)?.discovery === 'by topologies');
 
   return [
-    `${isPossible(cluster) ? `Possibly a cluster: the only sign is ${signText(cluster.signs[0]?.what ?? '')}` : kind}. ${finders}`,
+    `${hasOnlyWeakSign(cluster) ? `Possibly a cluster: the only sign is ${signText(cluster.signs[0]?.what ?? '')}` : kind}. ${finders}`,
     [
       ...discovery.flatMap(({ note, ...at }) => (note === undefined ? [] : { text: note, at: [placeOf(at)] })),
       ...topologies.filter(isInProduction).map(({ name, strategy, condition, ...at }) => ({

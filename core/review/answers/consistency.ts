@@ -2,15 +2,15 @@
 
 import type { Consistency } from '../../libraries/part';
 import { unawaitedCommands } from '../../libraries/ra';
-import { continued, enumerated } from '../../text/words';
+import { joinWithAnd, lowercaseFirst } from '../../text/words';
 import type { ReviewFacts } from '../facts';
 import { labelsOf } from '../labels';
 import { type Answer, headingsOf, type Point, placesOf } from '../points';
 import { caveatOf } from '../prose';
-import { gapOf } from '../scope';
+import { coverageGapText } from '../scope';
 import { mayHoldState } from '../wrapped';
 
-const models: Readonly<Record<Consistency, { readonly name: string; readonly why: string }>> = {
+const consistencyTexts: Readonly<Record<Consistency, { readonly name: string; readonly why: string }>> = {
   majority: {
     name: 'Strong (CP)',
     why: 'This holds for the writes that go through them, which were not traced.',
@@ -22,11 +22,13 @@ const models: Readonly<Record<Consistency, { readonly name: string; readonly why
   unmerged: { name: 'No guarantee', why: 'The sides can diverge, unless the code reconciles them.' },
 };
 
-export function consistency(facts: ReviewFacts, isAnyUnused: boolean): Answer {
+export function consistencyAnswer(facts: ReviewFacts, isAnyUnused: boolean): Answer {
   const { parts } = facts;
-  const ids = (Object.keys(models) as Consistency[]).filter((id) => parts.some((part) => part.consistency === id));
+  const ids = (Object.keys(consistencyTexts) as Consistency[]).filter((id) => parts.some((part) => part.consistency === id));
   const points = ids.map(
-    (id): Point => ({ text: `${models[id].name}: ${headingsOf(parts.filter((part) => part.consistency === id))}. ${models[id].why}` }),
+    (id): Point => ({
+      text: `${consistencyTexts[id].name}: ${headingsOf(parts.filter((part) => part.consistency === id))}. ${consistencyTexts[id].why}`,
+    }),
   );
   const caveats = parts.flatMap(({ items }) =>
     items.flatMap(({ name, note, isCaveat, places }): Point[] => (isCaveat && note ? [{ text: caveatOf(name, note), at: places }] : [])),
@@ -39,16 +41,19 @@ export function consistency(facts: ReviewFacts, isAnyUnused: boolean): Answer {
         at: placesOf(part),
       }),
     );
-  const names = [...new Set(ids.map((id) => models[id].name)), ...unawaited.map(() => 'Writes that do not wait for their commit')];
+  const names = [
+    ...new Set(ids.map((id) => consistencyTexts[id].name)),
+    ...unawaited.map(() => 'Writes that do not wait for their commit'),
+  ];
   const found =
     names.length > 1
-      ? `Mixed, for the components found: ${enumerated(names.map(continued))}.`
+      ? `Mixed, for the components found: ${joinWithAnd(names.map(lowercaseFirst))}.`
       : names[0] && `${names[0]}, for the components found.`;
   const none = `${isAnyUnused ? 'a use of ' : ''}replicated state or a shared database in a known library or pattern.`;
-  const gap = gapOf(facts);
+  const gap = coverageGapText(facts);
   // A library wrapped by a dependency may hold most of the state, so lead with that caveat.
   const summary = facts.scope.wrappers.some((wrapper) => mayHoldState(wrapper) && !wrapper.isPresumed)
-    ? `${gap}${found ? ` Otherwise ${continued(found)}` : ''}`
+    ? `${gap}${found ? ` Otherwise ${lowercaseFirst(found)}` : ''}`
     : `${found ?? `Unknown: did not find ${none}`} ${gap}`.trim();
   return {
     id: 'consistency-model',
@@ -59,7 +64,7 @@ export function consistency(facts: ReviewFacts, isAnyUnused: boolean): Answer {
   };
 }
 
-const groups: readonly (readonly [name: string, ...Consistency[]])[] = [
+const briefGroups: readonly (readonly [name: string, ...Consistency[]])[] = [
   ['Strong (CP)', 'majority'],
   ['Decided by the database (CP)', 'outside'],
   ['Granted outside the cluster', 'lease'],
@@ -68,7 +73,7 @@ const groups: readonly (readonly [name: string, ...Consistency[]])[] = [
 ];
 
 function briefOf({ parts }: ReviewFacts): string {
-  const found = groups.flatMap(([name, ...ids]) => {
+  const found = briefGroups.flatMap(([name, ...ids]) => {
     const own = parts.filter(({ consistency }) => consistency && ids.includes(consistency));
     return own.length > 0 ? `${name}: ${labelsOf(own)}.` : [];
   });

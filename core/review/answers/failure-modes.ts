@@ -1,10 +1,10 @@
 /** The "Failure modes" answer: the effects of node loss, partitions, packet loss and clock jumps. */
 
 import { nodeDownSeconds } from '../../libraries/erlang';
-import { counted } from '../../text/words';
+import { countWithNoun } from '../../text/words';
 import type { ReviewedCluster, ReviewFacts, ReviewFinding } from '../facts';
-import { type Answer, countedFindings, headingsOf, type Point, placeOf, pointOf } from '../points';
-import { gapOf } from '../scope';
+import { type Answer, formatFindingCounts, headingsOf, type Point, placeOf, pointOf } from '../points';
+import { coverageGapText } from '../scope';
 import { scaleText, transportOf } from './clustering';
 
 export function failureModes(facts: ReviewFacts, findings: readonly ReviewFinding[]): Answer {
@@ -16,14 +16,14 @@ export function failureModes(facts: ReviewFacts, findings: readonly ReviewFindin
   const split =
     size && size.nodes > 1 && `${size.split.join(' and ')} leaves ${size.decides ? 'a majority on one side' : 'no side with a majority'}`;
   const brief = [
-    `A silent partition is detected after ${delayOf(cluster)}${clocks.some(({ severity }) => severity === 'warning' || severity === 'error') ? '; clock jumps affect timing' : ''}.`,
+    `A silent partition is detected after ${detectionDelayText(cluster)}${clocks.some(({ severity }) => severity === 'warning' || severity === 'error') ? '; clock jumps affect timing' : ''}.`,
     size && hasQuorum ? `A quorum of ${size.nodes} needs ${size.majority}.` : 'Until then, a call to the other side blocks or times out.',
   ];
   return {
     id: 'failure-modes',
     title: 'Failure modes',
     brief: { text: brief.join(' ') },
-    summary: summaryOf(cluster, hasQuorum, gapOf(facts)),
+    summary: summaryOf(cluster, hasQuorum, coverageGapText(facts)),
     points: [
       ...(voting.length > 0
         ? [
@@ -42,18 +42,18 @@ export function failureModes(facts: ReviewFacts, findings: readonly ReviewFindin
 function summaryOf({ size, scale }: ReviewedCluster, hasQuorum: boolean, gap: string): string {
   if (!size)
     return `${scale ? `${scaleText(scale)}: the size is not fixed` : 'No cluster size was found for production'}, so no quorum was computed.`;
-  const nodes = scale?.where && scale.path === size.path && scale.line === size.line ? scaleText(scale) : counted(size.nodes, 'node');
+  const nodes = scale?.where && scale.path === size.path && scale.line === size.line ? scaleText(scale) : countWithNoun(size.nodes, 'node');
   if (!hasQuorum) return `${nodes}. A majority would be ${size.majority}, but no component that needs one was found. ${gap}`.trim();
   return `${nodes}: if all vote, a majority is ${size.majority}, and ${size.tolerated} can fail.`;
 }
 
 const clockJump = (findings: readonly ReviewFinding[]): Point => ({
-  text: `Clock jump: the rules report wall-clock uses (${countedFindings(findings)}); effects not traced.`,
+  text: `Clock jump: the rules report wall-clock uses (${formatFindingCounts(findings)}); effects not traced.`,
   at: findings.map(placeOf),
   items: findings.map(pointOf),
 });
 
-function delayOf({ tickSeconds, setsTick }: ReviewedCluster): string {
+function detectionDelayText({ tickSeconds, setsTick }: ReviewedCluster): string {
   const [from, to] = tickSeconds === undefined ? [nodeDownSeconds.from, nodeDownSeconds.to] : [0.75 * tickSeconds, 1.25 * tickSeconds];
   return tickSeconds === undefined && setsTick
     ? 'about `net_ticktime`, which has no single value in the files'
@@ -63,7 +63,7 @@ function delayOf({ tickSeconds, setsTick }: ReviewedCluster): string {
 function packetLoss(cluster: ReviewedCluster): Point {
   const { setsTick } = cluster;
   return {
-    text: `Silent packet loss${transportOf(cluster) ? ' on Distributed Erlang' : ''}: the other side is considered down after ${delayOf(cluster)}. Until then, calls to it block or time out.`,
+    text: `Silent packet loss${transportOf(cluster) ? ' on Distributed Erlang' : ''}: the other side is considered down after ${detectionDelayText(cluster)}. Until then, calls to it block or time out.`,
     ...(setsTick && { at: [setsTick] }),
   };
 }

@@ -1,13 +1,13 @@
 /** The "Recommendations" answer. It never presents a lack of findings as proof that the project is safe. */
 
 import { fullMeshLimit } from '../../libraries/erlang';
-import { continued, counted } from '../../text/words';
+import { countWithNoun, lowercaseFirst } from '../../text/words';
 import { concernOf } from '../concerns';
 import type { ReviewFacts, ReviewFinding } from '../facts';
 import { labelOf, labelsOf } from '../labels';
-import { type Answer, briefly, countedFindings, type Point, placeOf, pointOf } from '../points';
+import { type Answer, formatFindingCounts, type Point, placeOf, pointOf, pointsByRule } from '../points';
 import { outgrowsMesh } from './clustering';
-import { hazardsIn, isTold } from './split-brain';
+import { hazardsIn, isCoveredByFindings } from './split-brain';
 
 export interface SortedFindings {
   readonly causes: readonly ReviewFinding[];
@@ -21,13 +21,13 @@ export const overlayAdvice = `Move to Partisan with HyParView, split into cluste
 export function recommendations(facts: ReviewFacts, { causes, others, minor }: SortedFindings): Answer {
   const advice = facts.cluster.evidence === 'signs' ? adviceOf(facts, causes) : [];
   const lowered = minor.filter(({ inCluster }) => inCluster !== undefined).length;
-  const notes = `${counted(minor.length, 'informational finding')}${lowered > 0 ? `, of which ${lowered} would be more severe in a cluster` : ''}.`;
+  const notes = `${countWithNoun(minor.length, 'informational finding')}${lowered > 0 ? `, of which ${lowered} would be more severe in a cluster` : ''}.`;
   return {
     id: 'recommendations',
     title: 'Recommendations',
     brief: briefOf(facts, { causes, others, minor }),
     summary: summaryOf(facts, causes, others),
-    points: [...advice, ...briefly(others), ...(minor.length > 0 ? [{ text: notes, items: minor.map(pointOf) }] : [])],
+    points: [...advice, ...pointsByRule(others), ...(minor.length > 0 ? [{ text: notes, items: minor.map(pointOf) }] : [])],
   };
 }
 
@@ -47,8 +47,8 @@ function summaryOf({ cluster, parts, checks }: ReviewFacts, causes: readonly Rev
   if (causes.length > 0 || (isCluster && hazardsIn(parts).length > 0)) return 'Start with the split-brain risk.';
   if (others.length > 0)
     return others.every(({ inCluster }) => inCluster)
-      ? `If it runs as a cluster, go through ${counted(others.length, 'finding')} of the rules.`
-      : `Go through what the rules report: ${countedFindings(others)}.`;
+      ? `If it runs as a cluster, go through ${countWithNoun(others.length, 'finding')} of the rules.`
+      : `Go through what the rules report: ${formatFindingCounts(others)}.`;
   if (isCluster && outgrowsMesh(cluster)) return 'Reconsider the full mesh.';
   return `The enabled rules report no error or warning.${checks.length > 0 ? ' Go through the things to check.' : ''}`;
 }
@@ -60,7 +60,9 @@ function adviceOf({ cluster, parts }: ReviewFacts, causes: readonly ReviewFindin
     ...(cluster.scale && outgrowsMesh(cluster) ? [{ text: overlayAdvice, at: [placeOf(cluster.scale)] }] : []),
     ...parts.flatMap((part) => {
       const concern = concernOf(part);
-      return !concern || isTold(part, causes) ? [] : { text: `${labelOf(part)}: ${continued(concern.title)}. ${concern.fix}` };
+      return !concern || isCoveredByFindings(part, causes)
+        ? []
+        : { text: `${labelOf(part)}: ${lowercaseFirst(concern.title)}. ${concern.fix}` };
     }),
     ...(choices ? [{ text: `If two holders are unacceptable and nothing prevents them yet, use one of these: ${choices}.` }] : []),
   ];

@@ -1,16 +1,16 @@
 /** The "Split-brain risk" answer. A "Low" rating requires majority-based components and no gap in the review's coverage. */
 
 import { groupBy } from '../../elixir/facts';
-import { continued, counted } from '../../text/words';
+import { countWithNoun, lowercaseFirst } from '../../text/words';
+import type { FileLine } from '../analysed-project';
 import { isOwnProtocol } from '../concerns';
 import type { GuardKind } from '../custom/guards';
 import type { ReviewedPart, ReviewFacts, ReviewFinding } from '../facts';
 import { labelsOf } from '../labels';
 import { reviewKinds } from '../parts';
-import { type Answer, briefly, headingsOf, type Point, placeOf, placesOf } from '../points';
-import type { Spot } from '../reading';
-import { gapOf, wrapperPoints } from '../scope';
-import { type Unused, unusedTexts } from '../unused';
+import { type Answer, headingsOf, type Point, placeOf, placesOf, pointsByRule } from '../points';
+import { coverageGapText, wrapperPoints } from '../scope';
+import { type UnusedReason, unusedTexts } from '../unused';
 import { mayHoldState } from '../wrapped';
 
 /** Rules whose findings mean that two nodes can both act as the sole leader, owner or writer. */
@@ -35,7 +35,7 @@ export const splitBrainRules: readonly string[] = [
 export const isSplitBrainCause = ({ rule }: ReviewFinding): boolean => splitBrainRules.includes(rule);
 
 /** The part kinds that are a high split-brain risk even without a finding, each with its explanation. */
-const hazards: Readonly<Record<string, string>> = {
+const hazardTextByKind: Readonly<Record<string, string>> = {
   'visible-election':
     'The code picks one of the visible nodes; no quorum check was found in its file or its callers’. If that node leads, each side has a leader.',
   'raft-reformed': 'The code forms or resets a Raft cluster by the visible nodes. If it runs in a partition, each side can have a cluster.',
@@ -43,16 +43,16 @@ const hazards: Readonly<Record<string, string>> = {
 };
 
 export const hazardsIn = (parts: readonly ReviewedPart[]): readonly ReviewedPart[] =>
-  parts.filter(({ kind, items }) => kind in hazards && items.length > 0);
+  parts.filter(({ kind, items }) => kind in hazardTextByKind && items.length > 0);
 
 /** Whether the part has one of the `causes` among its findings, or each of its files has one. */
-export const isTold = (part: ReviewedPart, causes: readonly ReviewFinding[]): boolean =>
+export const isCoveredByFindings = (part: ReviewedPart, causes: readonly ReviewFinding[]): boolean =>
   part.findings.some((finding) => causes.includes(finding)) || placesOf(part).every((at) => causes.some(({ path }) => path === at.path));
 
-const undecided = 'Unknown: only informational findings point to code that could allow two holders.';
+const unknownRiskText = 'Unknown: only informational findings point to code that could allow two holders.';
 
 /** `possible` holds the informational findings of the split-brain rules. `found` holds all parts, including unused ones. */
-export function splitBrain(
+export function splitBrainAnswer(
   facts: ReviewFacts,
   causes: readonly ReviewFinding[],
   possible: readonly ReviewFinding[],
@@ -76,7 +76,7 @@ export function splitBrain(
     ...listed('Can diverge if the caller also stores or acknowledges the write', unawaited),
   ];
   const moderate = [...allowing, ...caveats];
-  const gap = gapOf(facts);
+  const gap = coverageGapText(facts);
   const unused = unusedPoints(found);
   const summary = (): string => {
     if (causes.length > 0) return 'High: the rules report what can let two nodes lead, own or write at once.';
@@ -85,7 +85,7 @@ export function splitBrain(
       return `Moderate: the components found allow each side its own holder or data, unless the project’s own code prevents it. ${gap}`;
     if (leases.length > 0) return `Depends on the locks: a node that loses one unnoticed may keep working beside the next holder. ${gap}`;
     if (unsure.length > 0 || gap) return gap || 'Unknown: the files do not show how these components behave.';
-    if (possible.length > 0) return undecided;
+    if (possible.length > 0) return unknownRiskText;
     const voting = having('majority');
     if (voting.length > 0)
       return `Low for the components found: only a majority of their members can commit to ${headingsOf(voting)}. Writes that bypass them are not rated.`;
@@ -97,14 +97,14 @@ export function splitBrain(
   };
   const brief = (): Point => {
     const files = [...groupBy(causes, ({ path }) => path).values()].flatMap((own) => own.slice(0, 1));
-    if (causes.length > 0) return { text: `High: ${counted(causes.length, 'finding')}.`, at: files.map(placeOf) };
+    if (causes.length > 0) return { text: `High: ${countWithNoun(causes.length, 'finding')}.`, at: files.map(placeOf) };
     if (dangerous.length > 0) return { text: `High, from ${labelsOf(dangerous)}.` };
     const sources = [...having('one-per-side'), ...having('unmerged'), ...unawaited];
     if (sources.length > 0) return { text: `Moderate, from ${labelsOf(sources)}.` };
     if (moderate[0]) return { text: `Moderate. ${moderate[0].text}`, at: moderate[0].at ?? [] };
     if (leases.length > 0) return { text: `Depends on the work done under ${labelsOf(leases)}.` };
     if (unsure.length > 0 || gap) return { text: `Unknown: it depends on ${labelsOf(unsure) || 'code outside the scope below'}.` };
-    if (possible.length > 0) return { text: undecided, at: possible.map(placeOf) };
+    if (possible.length > 0) return { text: unknownRiskText, at: possible.map(placeOf) };
     const voting = labelsOf(having('majority'));
     return { text: voting ? `Low for writes through ${voting}.` : 'Not rated: no cause was recognised, which does not rule one out.' };
   };
@@ -114,12 +114,12 @@ export function splitBrain(
     brief: brief(),
     summary: summary().trim(),
     points: [
-      ...briefly(causes),
+      ...pointsByRule(causes),
       ...dangerous
-        .filter((part) => !isTold(part, causes))
-        .map((part) => ({ text: [part.premise, hazards[part.kind]].filter(Boolean).join(' '), at: placesOf(part) })),
+        .filter((part) => !isCoveredByFindings(part, causes))
+        .map((part) => ({ text: [part.premise, hazardTextByKind[part.kind]].filter(Boolean).join(' '), at: placesOf(part) })),
       ...moderate,
-      ...briefly(possible),
+      ...pointsByRule(possible),
       ...listed('Needs fencing if it guards writes', leases),
       ...listed('Unknown', unsure),
       ...wrapperPoints(facts.scope.wrappers.filter(mayHoldState)),
@@ -134,13 +134,13 @@ function unusedPoints(parts: readonly ReviewedPart[]): readonly Point[] {
   return parts.flatMap(({ kind, heading, items, findings }) => {
     const consistency = reviewKinds.find(({ id }) => id === kind)?.consistency;
     if (kind !== 'decision' && (consistency === undefined || consistency === 'outside')) return [];
-    const all: readonly { readonly unused?: Unused | undefined; readonly places: readonly Spot[] }[] =
+    const all: readonly { readonly unused?: UnusedReason | undefined; readonly places: readonly FileLine[] }[] =
       items.length > 0 ? items : findings.map((finding) => ({ unused: finding.unused, places: [placeOf(finding)] }));
     const reasons = groupBy(all, ({ unused }) => unused);
     return [...reasons].flatMap(([unused, own]) =>
       unused
         ? {
-            text: `Not counted (${continued(unusedTexts[unused])}): ${heading}${own.length < all.length ? ' at these places' : ''}.`,
+            text: `Not counted (${lowercaseFirst(unusedTexts[unused])}): ${heading}${own.length < all.length ? ' at these places' : ''}.`,
             at: own.flatMap(({ places }) => places.slice(0, 1)),
           }
         : [],

@@ -1,19 +1,21 @@
 /** Finds cluster-wide names built by helpers, such as `name: Names.dock(id)`, across clauses, branches and modules. */
 
-import { defineOnward } from '../../analysis/solver/flow-onward';
-import { type Code, partsOf } from '../../analysis/summaries/project-code';
-import { type Onward, traceForward } from '../../analysis/values/flow/forward';
+import { defineForwardFlow } from '../../analysis/solver/flow-onward';
+import { type Code, nameSegmentsOf } from '../../analysis/summaries/project-code';
+import { type ForwardFlow, traceForward } from '../../analysis/values/flow/forward';
 import { type FileFacts, fullNameOf, functionClauseOf, moduleOf, textOf } from '../../elixir/facts';
 import { type Expr, isAtom } from '../../elixir/ir';
-import { registries } from '../../libraries/functions';
+import { clusterRegistryModules } from '../../libraries/functions';
 import { declaredKinds } from '../../libraries/kinds';
-import { writtenName } from '../../project/usage/cluster-names';
+import { parseNameTuple } from '../../project/usage/cluster-names';
 import { code as quoted } from '../../text/markdown';
-import type { Sighting } from './sighting';
+import type { CustomComponent } from './component';
 
 /** Returns the `:global` and `:via` tuples whose value flows into a process name. */
-export function builtNamesOf(code: Code): readonly Sighting[] {
-  const words = new RegExp([String.raw`\{\s*:(?:global|via)\b`, ...registries.map((registry) => `${partsOf(registry)[0]},`)].join('|'));
+export function builtNamesOf(code: Code): readonly CustomComponent[] {
+  const words = new RegExp(
+    [String.raw`\{\s*:(?:global|via)\b`, ...clusterRegistryModules.map((registry) => `${nameSegmentsOf(registry)[0]},`)].join('|'),
+  );
   const namesProcess = (helper: string): boolean => code.callsTo(helper).some((call) => usesAsName(code, call).sinks.length > 0);
   return code.gather([words], nameTuplesIn).flatMap(({ registry, isGiven, returnedBy, ...tuple }) => {
     const kind = declaredKinds.find(({ found }) => found?.some((trace) => trace.registry === registry));
@@ -21,7 +23,7 @@ export function builtNamesOf(code: Code): readonly Sighting[] {
   });
 }
 
-const toName: Onward<true> = {
+const flowToProcessName: ForwardFlow<true> = {
   stopAt: (_file, by, { e, path }) => path.length === 0 && givenName(by) === e,
   to(file, { kind, by, e, path }) {
     if (kind === 'returned') return undefined;
@@ -30,13 +32,13 @@ const toName: Onward<true> = {
     return by.kind === 'binary' && by.operator === '||' ? [[by, path]] : (path.length === 0 && givenName(by) === e) || [];
   },
 };
-const usesAsName = defineOnward('uses as a process name', toName);
+const usesAsName = defineForwardFlow('uses as a process name', flowToProcessName);
 
 const nameTuplesIn = (file: FileFacts) =>
   file.exprs.flatMap((e) => {
-    const { term, registry } = (e.kind === 'tuple' && writtenName(e)) || {};
+    const { term, registry } = (e.kind === 'tuple' && parseNameTuple(e)) || {};
     if (!term) return [];
-    const { sinks, open } = traceForward(file, toName, [[e, []]]);
+    const { sinks, open } = traceForward(file, flowToProcessName, [[e, []]]);
     const returnedBy = open.flatMap(({ by }) => functionClauseOf(file, by)?.def ?? []).map(fullNameOf);
     const shown = term.kind === 'alias' ? term.name : textOf(file, term.range).replace(/\s+/g, ' ').slice(0, 60);
     const name = `${quoted(shown)} in ${quoted(moduleOf(file, e)?.name ?? file.path)}`;

@@ -1,6 +1,6 @@
 /** Finds caches and ETS tables that other nodes update, by a broadcast or by a remote call to every node. */
 
-import { type CallSite, calleesOf, callSitesInFunction, does, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { type CallSite, calleesOf, callSitesInFunction, leadsToEffect, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { lifetimeOf } from '../../analysis/processes/entry-points';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { cacheChangedBy } from '../../analysis/stores/local-caches';
@@ -8,12 +8,12 @@ import { type Code, onceForSummary } from '../../analysis/summaries/project-code
 import type { Step, Summary } from '../../analysis/summaries/summary';
 import { reachedFrom } from '../../analysis/values/data-flow';
 import { type FileFacts, findFunction, moduleOf, textOf } from '../../elixir/facts';
-import { step as spend } from '../../elixir/step-budget';
-import { functionsThat, libraryFunctions, modulesThat, splitName } from '../../libraries/functions';
-import type { Doing } from '../../libraries/library';
+import { countSteps as spend } from '../../elixir/step-budget';
+import { functionsWithEffect, libraryFunctions, modulesWithEffect, splitName } from '../../libraries/functions';
+import type { LibraryEffect } from '../../libraries/library';
 import type { PartKind } from '../../libraries/part';
 import { code as quoted } from '../../text/markdown';
-import type { Sighting } from './sighting';
+import type { CustomComponent } from './component';
 
 export const syncedCopy: PartKind = {
   id: 'synced-copy',
@@ -55,27 +55,27 @@ export const syncedLimit: PartKind = {
 const countsHit = (site: CallSite): boolean =>
   /RateLimit|Throttl/.test(site.function.module) && /(?:throttle|\.hit|\.inc|\.check_rate)$/.test(stepAt(site).calls);
 
-export function copiesOf(code: Code): readonly Sighting[] {
+export function syncedCachesOf(code: Code): readonly CustomComponent[] {
   const functions = (words: RegExp) => code.filesWith([words]).flatMap((file) => file.functions);
-  const called = functions(remoteWords).flatMap((fn) => callSitesInFunction(fn).filter((site) => runsOnAllNodes(code, site)));
-  const heard = functions(/handle_(?:info|cast)/).flatMap((fn) => heardSites(code, fn));
-  const passed = functions(remoteWords).flatMap((wrapper) => sitesFannedOutBy(code, wrapper));
-  const found: readonly Sighting[] = [
+  const called = functions(remoteCallPattern).flatMap((fn) => callSitesInFunction(fn).filter((site) => runsOnAllNodes(code, site)));
+  const heard = functions(/handle_(?:info|cast)/).flatMap((fn) => remoteMessageHandlerCalls(code, fn));
+  const passed = functions(remoteCallPattern).flatMap((wrapper) => sitesFannedOutBy(code, wrapper));
+  const found: readonly CustomComponent[] = [
     ...[...called, ...passed].flatMap((start) => changesFrom(code, start, 'by a call on the other nodes')),
     ...heard.filter(countsHit).map((start) => ({ kind: syncedLimit, name: quoted(start.function.module), ...placeOf(start) })),
     ...heard.flatMap((start) => changesFrom(code, start, `on a message to ${quoted(start.function.module)}`)),
-    ...code.gather(['quote', remoteWords], quotedCopiesIn).map((copy) => ({ ...copy, kind: syncedCopy })),
+    ...code.gather(['quote', remoteCallPattern], quotedCopiesIn).map((copy) => ({ ...copy, kind: syncedCopy })),
   ];
   const resynced = new Set(
-    found.length > 0 ? functions(/nodeup|send_after|send_interval/).flatMap((fn) => resyncedBy(code, fn, found)) : [],
+    found.length > 0 ? functions(/nodeup|send_after|send_interval/).flatMap((fn) => cachesResyncedBy(code, fn, found)) : [],
   );
   return found.map((copy) => (copy.kind === syncedCopy && resynced.has(copy.name) ? { ...copy, kind: resyncedCopy } : copy));
 }
 
-const fetching: ReadonlySet<Doing> = new Set(['runs on other nodes', 'reads rows']);
+const fetchEffects: ReadonlySet<LibraryEffect> = new Set(['runs on other nodes', 'reads rows']);
 
 /** Returns the names of the caches that `fn` reloads or exchanges with other nodes, on `:nodeup` or on a repeating timer. */
-function resyncedBy(code: Code, fn: Summary, copies: readonly Sighting[]): readonly string[] {
+function cachesResyncedBy(code: Code, fn: Summary, copies: readonly CustomComponent[]): readonly string[] {
   if (fn.name !== 'handle_info') return [];
   const ofModule = code.functionsOf(fn.module).flatMap(({ steps }) => steps);
   return fn.heads.flatMap(([tag], clause) => {
@@ -90,10 +90,12 @@ function resyncedBy(code: Code, fn: Summary, copies: readonly Sighting[]): reado
     const steps = sites.map(stepAt);
     if (tag !== ':nodeup' && !steps.some(schedules) && !timers.some(({ calls }) => calls.endsWith('interval'))) return [];
     const isToPeer = (step: Step): boolean => /\.(?:send|cast|call)$/.test(step.calls) && step.args[0]?.size === 2;
-    const fetches = steps.some((step) => isToPeer(step) || does(code, step, fetching, 0));
+    const fetches = steps.some((step) => isToPeer(step) || leadsToEffect(code, step, fetchEffects, 0));
     const fills = fetches ? sites.filter((site) => libraryOf(code, stepAt(site))?.does === 'fills cache') : [];
     const sent = sites
-      .filter((site) => isToPeer(stepAt(site)) || remote.has(stepAt(site).calls) || leavesNode(code, site.function, stepAt(site)))
+      .filter(
+        (site) => isToPeer(stepAt(site)) || remoteCallFunctions.has(stepAt(site).calls) || leavesNode(code, site.function, stepAt(site)),
+      )
       .map(stepAt);
     const words = [
       tag,
@@ -102,72 +104,83 @@ function resyncedBy(code: Code, fn: Summary, copies: readonly Sighting[]): reado
     ];
     const exchanges = sent.length > 0 && /(?<!a)sync|gossip|entropy|tab2list/.test(words.join());
     return [
-      ...fills.flatMap((site) => changedBy(code, site, sites[0] ?? site) ?? []),
+      ...fills.flatMap((site) => updatedCacheName(code, site, sites[0] ?? site) ?? []),
       ...copies.flatMap(({ name, path }) => (exchanges && path === fn.path ? name : [])),
     ];
   });
 }
 
-const toMany = /multi_?call|multicast|[as]bcast|eval_everywhere/;
-const remoteWords = new RegExp(`${toMany.source}|rpc|Node\\.spawn`);
-const remote = new Set(functionsThat('runs on other nodes'));
+const multiNodeCallPattern = /multi_?call|multicast|[as]bcast|eval_everywhere/;
+const remoteCallPattern = new RegExp(`${multiNodeCallPattern.source}|rpc|Node\\.spawn`);
+const remoteCallFunctions = new Set(functionsWithEffect('runs on other nodes'));
 
-const answers = onceForSummary<boolean>();
+const cachedSummaryCheck = onceForSummary<boolean>();
 
 const listsNodes = (code: Code, fn: Summary): boolean =>
-  answers(code, fn, 'lists', () => {
+  cachedSummaryCheck(code, fn, 'lists', () => {
     spend(fn.steps.length);
-    return fn.steps.some((step) => step.under.every((name) => !remote.has(name)) && does(code, step, listing, 1));
+    return fn.steps.some(
+      (step) => step.under.every((name) => !remoteCallFunctions.has(name)) && leadsToEffect(code, step, nodeListEffects, 1),
+    );
   });
-const listing: ReadonlySet<Doing> = new Set(['lists nodes']);
+const nodeListEffects: ReadonlySet<LibraryEffect> = new Set(['lists nodes']);
 
 /** Whether the call runs on all nodes: in a multicall, or in a remote call whose function iterates over the node list. */
 function runsOnAllNodes(code: Code, site: CallSite): boolean {
   const step = stepAt(site);
-  const runners = [...step.under, ...(libraryOf(code, step)?.callback ? [step.calls] : [])].filter((name) => remote.has(name));
-  return runners.some((name) => toMany.test(name)) || (runners.length > 0 && goesThroughNodes(code, site.function));
+  const runners = [...step.under, ...(libraryOf(code, step)?.callback ? [step.calls] : [])].filter((name) => remoteCallFunctions.has(name));
+  return runners.some((name) => multiNodeCallPattern.test(name)) || (runners.length > 0 && iteratesOverNodes(code, site.function));
 }
 
-const goesThroughNodes = (code: Code, fn: Summary): boolean =>
-  answers(code, fn, 'goes through', () => listsNodes(code, fn) && !fn.steps.some(({ calls }) => picksOne.test(calls)));
-const picksOne = /^(?:Enum\.(?:random|at|find|m(?:in|ax)\w*)|Kernel\.hd|List\.first)$/;
+const iteratesOverNodes = (code: Code, fn: Summary): boolean =>
+  cachedSummaryCheck(
+    code,
+    fn,
+    'goes through',
+    () => listsNodes(code, fn) && !fn.steps.some(({ calls }) => pickOneElementPattern.test(calls)),
+  );
+const pickOneElementPattern = /^(?:Enum\.(?:random|at|find|m(?:in|ax)\w*)|Kernel\.hd|List\.first)$/;
 
-const running: ReadonlySet<Doing> = new Set(['runs on other nodes']);
+const remoteCallEffects: ReadonlySet<LibraryEffect> = new Set(['runs on other nodes']);
 
 /** Whether a function of the project makes a remote call to each of several nodes. */
 function fansOut(code: Code, fn: Summary): boolean {
-  const isForAll = /(?:^|_)(?:all|each|every)_(?:\w{1,40}_)?nodes?|everywhere/.test(fn.name) || goesThroughNodes(code, fn);
-  return fn.arity > 0 && fn.steps.some((step) => (isForAll || toMany.test(step.calls)) && does(code, step, running, 2));
+  const isForAll = /(?:^|_)(?:all|each|every)_(?:\w{1,40}_)?nodes?|everywhere/.test(fn.name) || iteratesOverNodes(code, fn);
+  return (
+    fn.arity > 0 &&
+    fn.steps.some((step) => (isForAll || multiNodeCallPattern.test(step.calls)) && leadsToEffect(code, step, remoteCallEffects, 2))
+  );
 }
 
 /** The calls that a wrapper runs on all nodes: `Cluster.on_all_nodes(fn -> Cache.drop(id) end)`, `Cluster.multicast(Cache, :drop, [id])`. */
 function sitesFannedOutBy(code: Code, wrapper: Summary): readonly CallSite[] {
   const isForAll = fansOut(code, wrapper);
-  if (!isForAll && !wrapper.steps.some(({ calls }) => remote.has(calls))) return [];
+  if (!isForAll && !wrapper.steps.some(({ calls }) => remoteCallFunctions.has(calls))) return [];
   return code
     .filesCalling(wrapper)
     .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))
     .filter((site) => stepAt(site).under.includes(`${wrapper.module}.${wrapper.name}`))
-    .filter((site) => isForAll || goesThroughNodes(code, site.function));
+    .filter((site) => isForAll || iteratesOverNodes(code, site.function));
 }
 
-const listening: ReadonlySet<Doing> = new Set(['listens']);
-const telling: ReadonlySet<Doing> = new Set(['tells all nodes']);
+const subscribeEffects: ReadonlySet<LibraryEffect> = new Set(['listens']);
+const broadcastEffects: ReadonlySet<LibraryEffect> = new Set(['tells all nodes']);
 
 /**
  * Returns a callback's calls that handle a message that may come from another node. Skips short-lived processes such as LiveViews and
  * channels, which do not run on every node.
  */
-function heardSites(code: Code, fn: Summary): readonly CallSite[] {
+function remoteMessageHandlerCalls(code: Code, fn: Summary): readonly CallSite[] {
   if (!/^handle_(?:info|cast)$/.test(fn.name) || lifetimeOf({ kind: 'callback', function: fn, through: [] }) !== undefined) return [];
   const siblings = code.functionsOf(fn.module);
-  const subscribes = fn.name === 'handle_info' && siblings.some(({ steps }) => steps.some((step) => does(code, step, listening, 2)));
+  const subscribes =
+    fn.name === 'handle_info' && siblings.some(({ steps }) => steps.some((step) => leadsToEffect(code, step, subscribeEffects, 2)));
   if (!subscribes && !siblings.some((each) => each.steps.some(isSend) && sendsToPeers(code, each))) return [];
   const isSent = (tag: string, senders: readonly Summary[]): boolean =>
     senders.some((sender) =>
       sender.steps.some((step) => step.args.some(({ constant }) => constant === tag) && leavesNode(code, sender, step)),
     );
-  const open = code.gatherIn(fn.path, openClausesIn);
+  const open = code.gatherIn(fn.path, untaggedInfoClausesIn);
   const heard = fn.heads.map(([tag], clause) => {
     if (tag === undefined) return subscribes && open.includes(`${fn.module} ${clause}`);
     if (tag === ':notification') return subscribes;
@@ -180,7 +193,7 @@ function heardSites(code: Code, fn: Summary): readonly CallSite[] {
  * Returns `"Module index"` for each `handle_info/2` clause that matches a non-tuple or `{Module, …}`. Untagged tuples are excluded, since
  * they are replies from tasks or ports.
  */
-const openClausesIn = (file: FileFacts): readonly string[] =>
+const untaggedInfoClausesIn = (file: FileFacts): readonly string[] =>
   file.modules.flatMap((module) =>
     (findFunction(module, 'handle_info', 2)?.clauses ?? []).flatMap(({ clause }, index) =>
       clause.patterns[0]?.kind === 'tuple' && clause.patterns[0].items[0]?.kind !== 'alias' ? [] : `${module.name} ${index}`,
@@ -188,7 +201,7 @@ const openClausesIn = (file: FileFacts): readonly string[] =>
   );
 
 const leavesNode = (code: Code, fn: Summary, step: Step): boolean =>
-  /\.(?:broadcast|publish)/.test(step.calls) || does(code, step, telling) || (isSend(step) && sendsToPeers(code, fn));
+  /\.(?:broadcast|publish)/.test(step.calls) || leadsToEffect(code, step, broadcastEffects) || (isSend(step) && sendsToPeers(code, fn));
 
 /** Whether the step sends a message that may leave the node: to `{name, node}` or a computed target, not to `self()` or a local name. */
 const isSend = ({ calls, args: [to] }: Step): boolean =>
@@ -196,15 +209,15 @@ const isSend = ({ calls, args: [to] }: Step): boolean =>
   (/\.(?:send|cast)$/.test(calls) && (to?.size === 2 || (to?.from.some((source) => source !== 'Kernel.self') ?? false)));
 
 const sendsToPeers = (code: Code, fn: Summary): boolean =>
-  answers(code, fn, 'sends', () =>
-    fn.steps.some(({ calls }) => toMany.test(calls) || libraryFunctions.get(calls)?.visible !== undefined),
+  cachedSummaryCheck(code, fn, 'sends', () =>
+    fn.steps.some(({ calls }) => multiNodeCallPattern.test(calls) || libraryFunctions.get(calls)?.visible !== undefined),
   ) || listsNodes(code, fn);
 
 /** The maximum call depth to follow from a message handler to the cache update. */
-const hops = 3;
+const maxCallDepth = 3;
 
-function changesFrom(code: Code, start: CallSite, how: string): readonly Sighting[] {
-  const names = new Set(sitesReachedFrom(code, [start]).flatMap((site) => changedBy(code, site, start) ?? []));
+function changesFrom(code: Code, start: CallSite, how: string): readonly CustomComponent[] {
+  const names = new Set(sitesReachedFrom(code, [start]).flatMap((site) => updatedCacheName(code, site, start) ?? []));
   return [...names].map((name) => ({ kind: syncedCopy, name, note: `Changed ${how}.`, ...placeOf(start) }));
 }
 
@@ -212,7 +225,7 @@ function sitesReachedFrom(code: Code, first: readonly CallSite[]): readonly Call
   const depths = new Map<Summary, number>(first.map(({ function: fn }) => [fn, 0]));
   const reached = reachedFrom(first, (site) => {
     const depth = (depths.get(site.function) ?? 0) + 1;
-    const callees = depth > hops ? [] : calleesOf(code, stepAt(site)).filter((callee) => !depths.has(callee));
+    const callees = depth > maxCallDepth ? [] : calleesOf(code, stepAt(site)).filter((callee) => !depths.has(callee));
     for (const callee of callees) depths.set(callee, depth);
     return callees.flatMap((callee) => callSitesInFunction(callee).filter((inner) => takesMessage(inner, stepAt(site))));
   });
@@ -226,7 +239,7 @@ function takesMessage(site: CallSite, { args }: Step): boolean {
 }
 
 /** Returns the display name of the cache that a call updates. Filling a cache after a miss does not count. */
-function changedBy(code: Code, site: CallSite, start: CallSite): string | undefined {
+function updatedCacheName(code: Code, site: CallSite, start: CallSite): string | undefined {
   const { calls } = stepAt(site);
   const known = libraryOf(code, stepAt(site));
   const isTableChange = /^:ets\.(?:update_(?:counter|element)|select_replace)$/.test(calls);
@@ -240,7 +253,7 @@ function changedBy(code: Code, site: CallSite, start: CallSite): string | undefi
   return calls.startsWith(':persistent_term') ? `persistent terms under ${quoted(name)}` : quoted(name);
 }
 
-const cacheChange = new RegExp(String.raw`(?:${modulesThat('clears cache').join('|')})\.(?:put|insert|del|update|clear)`);
+const cacheChange = new RegExp(String.raw`(?:${modulesWithEffect('clears cache').join('|')})\.(?:put|insert|del|update|clear)`);
 
 /** Quoted code has no facts, so a macro that defines a cache is read as text. */
 function quotedCopiesIn(file: FileFacts) {

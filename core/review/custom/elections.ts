@@ -1,17 +1,17 @@
 /** Finds code that picks a leader or an owner from the currently visible nodes. */
 
-import { namesQuorum, quorumComparisonsIn } from '../../analysis/nodes/quorum';
+import { isQuorumName, quorumComparisonsIn } from '../../analysis/nodes/quorum';
 import type { Code } from '../../analysis/summaries/project-code';
-import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
+import { definitionOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import { calledName, descendants, type Expr, stringValue } from '../../elixir/ir';
-import { nodeLists } from '../../libraries/functions';
-import { singleHolders } from '../../libraries/kinds';
+import { nodeListFunctions } from '../../libraries/functions';
+import { singleHolderLibraries } from '../../libraries/kinds';
 import type { PartKind } from '../../libraries/part';
+import { type CustomComponent, enclosingNameOf } from './component';
 import { guardsIn } from './guards';
-import { ownerOf, type Sighting } from './sighting';
 import { isMadeOfVisibleNodes } from './visible-lists';
 
 export const visibleElection: PartKind = {
@@ -26,7 +26,7 @@ export const visibleElection: PartKind = {
   },
   glance: ['Chooses a leader', 'Chooses its own leader', 'Conflicting work remains'],
   needs: ['Replies from a majority of the configured nodes, checked before the leader acts.'],
-  alternatives: singleHolders,
+  alternatives: singleHolderLibraries,
 };
 
 const guardedElection: PartKind = {
@@ -37,7 +37,7 @@ const guardedElection: PartKind = {
   glance: ['Chooses a leader', 'Depends on the quorum check', 'Leaders can overlap until the partition is detected'],
 };
 
-const placement: PartKind = {
+const hashPlacementKind: PartKind = {
   id: 'visible-placement',
   heading: 'Keys hashed over the visible nodes',
   purpose: 'one holder',
@@ -49,28 +49,34 @@ const placement: PartKind = {
   },
   glance: ['Maps keys to its own nodes', 'Maps keys to its own nodes', 'Keys can move to another node'],
   needs: ['Work that is safe to run on two nodes for one key.'],
-  alternatives: singleHolders,
+  alternatives: singleHolderLibraries,
 };
 
-export const electionKinds: readonly PartKind[] = [visibleElection, guardedElection, placement];
+export const electionKinds: readonly PartKind[] = [visibleElection, guardedElection, hashPlacementKind];
 
-export function electionsOf(code: Code): readonly Sighting[] {
-  if (!code.filesWith([listWords]).length) return [];
-  const picks = code.gather([pickWords, /node|peers|members|leader|master|primary|coordinator|singleton/i], picksIn);
+export function electionsOf(code: Code): readonly CustomComponent[] {
+  if (!code.filesWith([nodeListPattern]).length) return [];
+  const picks = code.gather([selectionTextPattern, /node|peers|members|leader|master|primary|coordinator|singleton/i], nodeSelectionsIn);
   return picks.flatMap(({ name, path, range, within, from, isHashed, hasNoKey, isCompared, namesRole }) => {
     if (!isMadeOfVisibleNodes(code, path, from)) return [];
-    const users = [within, ...code.gatherCalling(within, comparedIn).flatMap(({ by, calls }) => (calls.includes(within) ? by : []))];
+    const users = [
+      within,
+      ...code.gatherCalling(within, callsComparedWithSelfIn).flatMap(({ by, calls }) => (calls.includes(within) ? by : [])),
+    ];
     const elects = namesRole || hasNoKey || ((isCompared || users.length > 1) && !isHashed);
     const files = new Set([path, ...users.flatMap((user) => code.callsTo(user)).map((call) => call.path)]);
     const isGuarded = [...files].some((each) => code.gatherIn(each, quorumChecksIn).length > 0);
-    const kind = elects ? (isGuarded ? guardedElection : visibleElection) : isHashed ? placement : undefined;
+    const kind = elects ? (isGuarded ? guardedElection : visibleElection) : isHashed ? hashPlacementKind : undefined;
     return kind ? { kind, name, path, range } : [];
   });
 }
 
-const listWords = new RegExp([...nodeLists.map((name) => name.replace('.', String.raw`\.`)), 'nodedown', String.raw`\.ping\b`].join('|'));
-const pickWords = /\bhd\b|List\.(?:first|last)|Enum\.(?:m(?:in|ax)|at|fetch|find_index|all|any|sort)|:lists\.|Ring/;
-const picking = /^(?:Kernel\.hd|List\.(?:first|last)|Enum\.(?:m(?:in|ax)(?:_by)?|at|fetch!?|find_index)|:lists\.(?:m(?:in|ax)|nth|last))$/;
+const nodeListPattern = new RegExp(
+  [...nodeListFunctions.map((name) => name.replace('.', String.raw`\.`)), 'nodedown', String.raw`\.ping\b`].join('|'),
+);
+const selectionTextPattern = /\bhd\b|List\.(?:first|last)|Enum\.(?:m(?:in|ax)|at|fetch|find_index|all|any|sort)|:lists\.|Ring/;
+const selectionFunctionPattern =
+  /^(?:Kernel\.hd|List\.(?:first|last)|Enum\.(?:m(?:in|ax)(?:_by)?|at|fetch!?|find_index)|:lists\.(?:m(?:in|ax)|nth|last))$/;
 const isHash = (e: Expr): boolean => e.kind === 'call' && /hash|crc32|md5/i.test(e.name);
 const isRingUpdate = (e: Expr): boolean => e.kind === 'call' && /Ring/.test(e.module ?? '') && /^(?:add|set)_nodes?$/.test(e.name);
 
@@ -80,15 +86,15 @@ function collectionOf(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'case') return e.clauses.some(({ patterns: [head] }) => head?.kind === 'list' && head.tail) ? e.subject : undefined;
   if (e.kind !== 'call') return undefined;
   if (isRingUpdate(e)) return e.args[1];
-  if (/^Enum\.(?:all|any)\?$/.test(`${e.module}.${e.name}`)) return e.args[1] && ordersThisNode(file, e.args[1]) ? e.args[0] : undefined;
-  return picking.test(`${e.module}.${e.name}`) ? e.args[e.name === 'nth' ? 1 : 0] : undefined;
+  if (/^Enum\.(?:all|any)\?$/.test(`${e.module}.${e.name}`)) return e.args[1] && ranksLocalNode(file, e.args[1]) ? e.args[0] : undefined;
+  return selectionFunctionPattern.test(`${e.module}.${e.name}`) ? e.args[e.name === 'nth' ? 1 : 0] : undefined;
 }
 
 const isThisNode = (file: FileFacts, e: Expr): boolean =>
   originsOf(file, e.kind === 'unary' ? e.operand : e).some(({ kind }) => kind === 'this-node' || kind === 'self');
 
 /** Whether the predicate ranks the local node against another, as in `&(node() <= &1)`. */
-const ordersThisNode = (file: FileFacts, test: Expr): boolean =>
+const ranksLocalNode = (file: FileFacts, test: Expr): boolean =>
   [...descendants(test)].some(
     (e) => e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && [e.left, e.right].some((side) => isThisNode(file, side)),
   );
@@ -117,21 +123,21 @@ function hashesNoKey(file: FileFacts, hash: Expr): boolean {
   return (hash.name.startsWith('phash') ? hash.args.slice(0, 1) : hash.args).every(isFixed);
 }
 
-function picksIn(file: FileFacts) {
-  const compared = new Set(comparisonsIn(file).flatMap(({ other }) => ingredientsOf(file, other)));
+function nodeSelectionsIn(file: FileFacts) {
+  const compared = new Set(comparisonsIn(file).flatMap(({ other }) => dependenciesInFileOf(file, other)));
   return file.exprs.flatMap((e) => {
     const collection = collectionOf(file, e);
     const def = collection && functionClauseOf(file, e)?.def;
     if (!collection || !def) return [];
     const isPattern = e.kind !== 'call';
-    const parts = ingredientsOf(file, isPattern ? collection : e);
+    const parts = dependenciesInFileOf(file, isPattern ? collection : e);
     // The head of an unsorted list is an arbitrary node, not an elected one.
     if (isPattern && !parts.some((part) => part.kind === 'call' && /^u?sort/.test(part.name))) return [];
     const holder = parentOf(file, e);
     const label = holder?.kind === 'match' ? holder.pattern : holder?.kind === 'pair' ? holder.key : undefined;
     const words = wordsIn(`${def.name} ${label?.kind === 'variable' ? label.name : label?.kind === 'atom' ? label.value : ''}`);
     return {
-      name: ownerOf(file, e),
+      name: enclosingNameOf(file, e),
       path: file.path,
       range: e.kind === 'call' ? e.callee : e.range,
       within: `${def.module.name}.${def.name}`,
@@ -164,14 +170,14 @@ function comparisonsIn(file: FileFacts): readonly { readonly other: Expr }[] {
 }
 
 /** For each comparison with the local node, returns the enclosing function and the calls that produce the compared value. */
-function comparedIn(file: FileFacts) {
+function callsComparedWithSelfIn(file: FileFacts) {
   return comparisonsIn(file).flatMap(({ other }) => {
     const def = functionClauseOf(file, other)?.def;
-    return def ? { by: `${def.module.name}.${def.name}`, calls: ingredientsOf(file, other).map(calledName) } : [];
+    return def ? { by: `${def.module.name}.${def.name}`, calls: dependenciesInFileOf(file, other).map(calledName) } : [];
   });
 }
 
 function quorumChecksIn(file: FileFacts): readonly true[] {
-  const isNamed = [...file.calls.values()].some(([call]) => call && namesQuorum(call.name.replace('?', '')));
+  const isNamed = [...file.calls.values()].some(([call]) => call && isQuorumName(call.name.replace('?', '')));
   return isNamed || quorumComparisonsIn(file).length > 0 || guardsIn(file).some(({ kind }) => kind === 'quorum') ? [true] : [];
 }

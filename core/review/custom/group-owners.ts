@@ -1,14 +1,14 @@
 /** Finds process groups used as a registry: code takes the first member as the owner, or starts one if the group is empty. */
 
 import type { Code } from '../../analysis/summaries/project-code';
-import { ingredientsOf } from '../../analysis/values/data-flow';
+import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { descendants, type Expr, isUnderscored } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
-import { singleHolders } from '../../libraries/kinds';
+import { singleHolderLibraries } from '../../libraries/kinds';
 import type { PartKind } from '../../libraries/part';
-import { ownerOf, type Sighting } from './sighting';
+import { type CustomComponent, enclosingNameOf } from './component';
 
 export const groupOwner: PartKind = {
   id: 'group-owner',
@@ -22,21 +22,21 @@ export const groupOwner: PartKind = {
   },
   glance: ['Finds a member on its side, or none', 'Finds a member on its side, or none', 'Members of both sides remain'],
   needs: ['If the member owns state, code that stops all but one when the group has several.'],
-  alternatives: singleHolders,
+  alternatives: singleHolderLibraries,
 };
 
-export const groupOwnersOf = (code: Code): readonly Sighting[] =>
+export const groupOwnersOf = (code: Code): readonly CustomComponent[] =>
   code.gather([/members/], firstMembersIn).map((found) => ({ ...found, kind: groupOwner }));
 
 function firstMembersIn(file: FileFacts) {
   return file.exprs.flatMap((e) => {
-    const list = headedListOf(e);
-    const members = list && ingredientsOf(file, list).find(listsMembers);
+    const list = listWhoseHeadIsTaken(e);
+    const members = list && dependenciesInFileOf(file, list).find(listsMembers);
     const around = members && functionClauseOf(file, e);
     if (!members || !around) return [];
     const isLookup = wordsIn(around.def.name).some((word) => /^(?:whereis|lookup|owner|ensure)$/.test(word));
     const starts = [...descendants(around.clause.body)].some((part) => part.kind === 'call' && /^start(?:_|$)/.test(part.name));
-    return isLookup || starts ? { name: ownerOf(file, e), path: file.path, range: members.range } : [];
+    return isLookup || starts ? { name: enclosingNameOf(file, e), path: file.path, range: members.range } : [];
   });
 }
 
@@ -46,7 +46,7 @@ function listsMembers(e: Expr): boolean {
 }
 
 /** Returns the list whose head the expression takes, by a pattern, `hd` or `List.first`. */
-function headedListOf(e: Expr): Expr | undefined {
+function listWhoseHeadIsTaken(e: Expr): Expr | undefined {
   const takesHead = (pattern: Expr | undefined): boolean => {
     const head = pattern?.kind === 'list' ? pattern.items[0] : undefined;
     return head !== undefined && !isUnderscored(head);

@@ -2,7 +2,7 @@
 
 import { quorumComparisonsIn } from '../../analysis/nodes/quorum';
 import type { Code } from '../../analysis/summaries/project-code';
-import { ingredientsOf } from '../../analysis/values/data-flow';
+import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import type { FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, stringValue } from '../../elixir/ir';
@@ -24,15 +24,15 @@ export function guardsIn(file: FileFacts): readonly Guard[] {
     const isMinimum = halves.has(e) || /\b(?:quorum|majority|min(?:imum)? (?:nodes|members|peers|cluster))\b/.test(words.join(' '));
     if (isMinimum && [e.left, e.right].some((side) => countsNodes(file, side))) return [{ ...at, kind: 'quorum' }];
     // "Epoch" can also mean Unix time, so require a word like `leader` or `lease` in the module or function name.
-    const isEpoch = words.includes('epoch') && namesAround(file, e).some((word) => holders.test(word));
+    const isEpoch = words.includes('epoch') && namesAround(file, e).some((word) => ownershipWordPattern.test(word));
     return isEpoch || words.some((word) => /^fenc(?:e|ing)$/.test(word) && words.includes('token')) ? [{ ...at, kind: 'fencing' }] : [];
   });
 }
 
-const holders = /^(?:owner(?:ship)?|leader(?:ship)?|holder|lease|lock|fenc(?:e|ed|ing))$/;
+const ownershipWordPattern = /^(?:owner(?:ship)?|leader(?:ship)?|holder|lease|lock|fenc(?:e|ed|ing))$/;
 
 function countsNodes(file: FileFacts, side: Expr): boolean {
-  const parts = ingredientsOf(file, side);
+  const parts = dependenciesInFileOf(file, side);
   const words = wordsOfNames(parts);
   return words.some((word) => /^(?:length|count|size)$/.test(word)) && words.some((word) => /^(?:nodes?|peers|cluster)$/.test(word));
 }

@@ -7,7 +7,8 @@ import type { PartKind } from '../../libraries/part';
 import { unawaitedCommands } from '../../libraries/ra';
 import type { Place } from '../../text/positions';
 import { builtNamesOf } from './built-names';
-import { copiesOf, resyncedCopy, syncedCopy, syncedLimit } from './copies';
+import type { CustomComponent } from './component';
+import { resyncedCopy, syncedCachesOf, syncedCopy, syncedLimit } from './copies';
 import { electionKinds, electionsOf } from './elections';
 import { groupOwner, groupOwnersOf } from './group-owners';
 import { type Guard, guardsOf } from './guards';
@@ -16,7 +17,6 @@ import { protocolKinds, protocolsOf } from './protocols';
 import { unawaitedCommandsOf } from './raft-commands';
 import { raftKinds, raftMembersOf } from './raft-members';
 import { remoteWritesOf } from './remote-writes';
-import type { Sighting } from './sighting';
 
 export const customKinds: readonly PartKind[] = [
   ...protocolKinds,
@@ -30,7 +30,7 @@ export const customKinds: readonly PartKind[] = [
   syncedLimit,
 ];
 
-const searches: readonly (readonly [what: string, find: (code: Code) => readonly Sighting[]])[] = [
+const searches: readonly (readonly [what: string, find: (code: Code) => readonly CustomComponent[]])[] = [
   ['elections among the visible nodes', electionsOf],
   ['custom consensus and elections', protocolsOf],
   ['owners among the members of a group', groupOwnersOf],
@@ -39,15 +39,15 @@ const searches: readonly (readonly [what: string, find: (code: Code) => readonly
   ['names built by helpers', builtNamesOf],
   ['changes of Raft membership', raftMembersOf],
   ['Raft commands sent in the background', unawaitedCommandsOf],
-  ['caches updated by messages', copiesOf],
+  ['caches updated by messages', syncedCachesOf],
 ];
 
 /** The maximum number of analysis steps per search. */
-const budget = 50_000_000;
+const stepsPerSearch = 50_000_000;
 
 /** Runs all searches. `stopped` lists those that exceeded their step budget. */
-export function sightingsOf(code: Code): {
-  readonly sightings: readonly Sighting[];
+export function findCustomComponents(code: Code): {
+  readonly sightings: readonly CustomComponent[];
   readonly guards: readonly Guard[];
   readonly stopped: readonly string[];
 } {
@@ -55,7 +55,7 @@ export function sightingsOf(code: Code): {
   const search = <Found extends Place>(what: string, find: (code: Code) => readonly Found[]): readonly Found[] => {
     try {
       let found: readonly Found[] = [];
-      withBudget(budget, () => {
+      withBudget(stepsPerSearch, () => {
         found = find(code);
       });
       return found.filter(({ path }) => roleOf(path) === 'production');

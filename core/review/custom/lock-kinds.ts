@@ -4,19 +4,19 @@
  */
 
 import { lockOf } from '../../analysis/stores/lock-operations';
-import { ingredientsOf } from '../../analysis/values/data-flow';
+import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { isLogged } from '../../analysis/values/logging';
 import { wordsIn } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, moduleOf, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, stringValue } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { hasAnyEffect } from '../../libraries/functions';
 
 export type ExternalLock = 'sessionLock' | 'transactionLock' | 'rowLease' | 'redisLock' | 'redisClaim' | 'serviceLease';
 
 export function externalLockOf(file: FileFacts, e: Expr): ExternalLock | undefined {
   const { keeper, form } = lockOf(file, e) ?? {};
   if (form !== 'held') return e.kind === 'call' ? kindOfCall(file, e) : kindOfText(file, e);
-  if (keeper === 'redis') return namesExclusion(file, e) ? 'redisLock' : 'redisClaim';
+  if (keeper === 'redis') return hasLockVocabulary(file, e) ? 'redisLock' : 'redisClaim';
   return keeper === 'session' || keeper === 'transaction' ? `${keeper}Lock` : keeper === 'service' ? 'serviceLease' : undefined;
 }
 
@@ -27,7 +27,7 @@ export function namesAround(file: FileFacts, e: Expr): readonly string[] {
 
 function kindOfText(file: FileFacts, e: Expr): ExternalLock | undefined {
   const text = /^(?:string|charlist|sigil)$/.test(e.kind) && !isLogged(file, e) ? textOf(file, e.range) : '';
-  if (setsAfterCheck(text) && (comparesHolder(text) || namesAround(file, e).some((word) => exclusion.test(word)))) return 'redisLock';
+  if (setsAfterCheck(text) && (comparesHolder(text) || namesAround(file, e).some((word) => lockWordPattern.test(word)))) return 'redisLock';
   const table = /\b(?:UPDATE|INSERT INTO)\s{1,20}"?([\w.]{1,80})/i.exec(text)?.[1];
   if (table === undefined) return undefined;
   return (isLeaseName(table) && /\b(?:SET|VALUES)\b/i.test(text)) || (/\bSET\b/.test(text) && leaseColumn.test(text))
@@ -58,15 +58,15 @@ function kindOfCall(file: FileFacts, call: Call): ExternalLock | undefined {
   const isRedis = /Redi[sx]|Valkey/.test(call.module ?? '') && !call.local;
   if (isRedis && /^(?:(?:with|try|acquire)_)?(?:lock|lease)!?$/.test(call.name)) return 'redisLock';
   const [rows] = call.args;
-  if (!rows || !doesAny(call, 'inserts rows', 'changes rows') || !/^(?:insert|update_all)/.test(call.name)) return undefined;
-  const parts = ingredientsOf(file, rows).flatMap((e) => [...descendants(e)]);
+  if (!rows || !hasAnyEffect(call, 'inserts rows', 'changes rows') || !/^(?:insert|update_all)/.test(call.name)) return undefined;
+  const parts = dependenciesInFileOf(file, rows).flatMap((e) => [...descendants(e)]);
   const isOnLeases = parts.some((e) => isLeaseName(e.kind === 'alias' ? e.name : (stringValue(e) ?? '')));
-  const hasHolder = [...parts, ...call.args.flatMap((e) => ingredientsOf(file, e))].some(namesHolder);
+  const hasHolder = [...parts, ...call.args.flatMap((e) => dependenciesInFileOf(file, e))].some(namesHolder);
   const changes = textOf(file, call.range);
   const takesRow =
     leaseColumn.test(changes) || (/\b(?:locked|claimed)_by:/.test(changes) && /\bnode\(\)|Node\.self|worker_id|instance_id/.test(changes));
   if (call.name === 'update_all' && takesRow) return 'rowLease';
-  return hasHolder && (isOnLeases || namesElection(file, call)) ? 'rowLease' : undefined;
+  return hasHolder && (isOnLeases || hasElectionVocabulary(file, call)) ? 'rowLease' : undefined;
 }
 
 /** A table or schema such as `leases` or `Shop.LeaderLock`. */
@@ -81,14 +81,16 @@ function namesHolder(e: Expr): boolean {
   return /^(?:holder|node|locked_by|held_by|instance)(?:_id|_name)?$/.test(name);
 }
 
-const namesElection = (file: FileFacts, e: Expr): boolean =>
+const hasElectionVocabulary = (file: FileFacts, e: Expr): boolean =>
   namesAround(file, e).some((word) => /^(?:leader(?:ship)?|elect(?:ion|or)?)$/.test(word));
 
-function namesExclusion(file: FileFacts, e: Expr): boolean {
+function hasLockVocabulary(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e)?.clause;
   const words = [...namesAround(file, e), ...wordsIn(textOf(file, (clause ?? e).range))];
   // These words count only in module and function names. In the body, `primary` and `master` may refer to Redis, and `owner` to a user.
-  return words.some((word) => exclusion.test(word)) || namesAround(file, e).some((word) => /^(?:primary|master|owner|holder)$/.test(word));
+  return (
+    words.some((word) => lockWordPattern.test(word)) || namesAround(file, e).some((word) => /^(?:primary|master|owner|holder)$/.test(word))
+  );
 }
 
-const exclusion = /^(?:lock(?:s|ed|er)?|leases?|leader(?:ship)?|mutex|elect(?:ion|or)?|acquire)$/;
+const lockWordPattern = /^(?:lock(?:s|ed|er)?|leases?|leader(?:ship)?|mutex|elect(?:ion|or)?|acquire)$/;

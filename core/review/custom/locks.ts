@@ -7,15 +7,15 @@ import type { PartKind } from '../../libraries/part';
 import { rowLease, sessionLock, transactionLock } from '../../libraries/postgres';
 import { redisClaim, redisLock } from '../../libraries/redis';
 import type { Place } from '../../text/positions';
+import { type CustomComponent, enclosingNameOf } from './component';
 import { type ExternalLock, externalLockOf } from './lock-kinds';
 import { hasRedisClient } from './redis-use';
-import { ownerOf, type Sighting } from './sighting';
 
 const kinds = { sessionLock, transactionLock, rowLease, redisLock, redisClaim, serviceLease };
 
 export const lockKinds: readonly PartKind[] = Object.values(kinds);
 
-export function locksOf(code: Code): readonly Sighting[] {
+export function locksOf(code: Code): readonly CustomComponent[] {
   const hasRedis = hasRedisClient(code);
   return code
     .gather(
@@ -25,11 +25,11 @@ export function locksOf(code: Code): readonly Sighting[] {
       locksIn,
     )
     .filter(({ kind }) => hasRedis || !kind.startsWith('redis'))
-    .map(({ kind, ...rest }) => ({ ...rest, kind: kinds[kind], note: seen[kind] }));
+    .map(({ kind, ...rest }) => ({ ...rest, kind: kinds[kind], note: evidenceNotes[kind] }));
 }
 
 /** The note for each kind of lock, describing the evidence that was found. */
-const seen: Readonly<Record<ExternalLock, string>> = {
+const evidenceNotes: Readonly<Record<ExternalLock, string>> = {
   sessionLock: 'SQL text that names a session lock.',
   transactionLock: 'SQL text that names a transaction lock or a row lock.',
   rowLease: 'A write to a table, with names that suggest a lease or lock.',
@@ -41,6 +41,6 @@ const seen: Readonly<Record<ExternalLock, string>> = {
 function locksIn(file: FileFacts): readonly (Place & { readonly kind: ExternalLock; readonly name: string })[] {
   return file.exprs.flatMap((e) => {
     const kind = externalLockOf(file, e);
-    return kind ? { kind, name: ownerOf(file, e), path: file.path, range: e.kind === 'call' ? e.callee : e.range } : [];
+    return kind ? { kind, name: enclosingNameOf(file, e), path: file.path, range: e.kind === 'call' ? e.callee : e.range } : [];
   });
 }

@@ -6,17 +6,17 @@ import type { Code } from '../../analysis/summaries/project-code';
 import { wordsIn } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
-import { singleHolders } from '../../libraries/kinds';
+import { hasAnyEffect } from '../../libraries/functions';
+import { singleHolderLibraries } from '../../libraries/kinds';
 import type { PartKind } from '../../libraries/part';
 import { membership } from '../../libraries/ra';
 import { clusterNameOf } from '../../project/usage/cluster-names';
 import { remotenessOf } from '../../project/usage/remote-targets';
+import { type CustomComponent, enclosingNameOf } from './component';
 import { electionsOf } from './elections';
 import { externalLockOf } from './lock-kinds';
-import { ownerOf, type Sighting } from './sighting';
 
-const election: PartKind = {
+const customElectionKind: PartKind = {
   id: 'own-election',
   heading: 'Custom election by messages',
   purpose: 'one holder',
@@ -27,41 +27,41 @@ const election: PartKind = {
   },
   glance: ['Can elect a leader', 'Stops only if this code requires a majority', 'Up to this code'],
   needs: ['Replies from a majority of the configured nodes, checked before the leader acts.'],
-  alternatives: singleHolders,
+  alternatives: singleHolderLibraries,
 };
 
-const consensus: PartKind = {
-  ...election,
+const customConsensusKind: PartKind = {
+  ...customElectionKind,
   id: 'own-consensus',
   heading: 'Custom Raft or Paxos',
   needs: ['A majority of the configured nodes for each vote and commit.', 'Terms, votes and the log on disk before each reply.'],
 };
 
-export const protocolKinds: readonly PartKind[] = [consensus, election];
+export const protocolKinds: readonly PartKind[] = [customConsensusKind, customElectionKind];
 
 /** A file matches a protocol if every pattern matches one of its identifiers. The first pattern's match is the reported location. */
-const raft = [
+const raftVocabulary = [
   /\b(?:(?:request|ask for) votes?|vote (?:request|granted)|voted for)\b/,
   /\b(?:term|epoch)\b/,
   /\b(?:leader|follower|append entries)\b/,
 ];
-const paxos = [
+const paxosVocabulary = [
   /\bpromised?\b/,
   /\bprepare\b/,
   /\baccept(?:ed)?\b/,
   /\b(?:ballot|proposal|proposer|acceptor)\b/,
   /\b(?:quorum|majority|nodes|peers|acceptors)\b/,
 ];
-const bully = [/\belect(?:ion)?\b/, /\b(?:leader|coordinator|master)\b/];
+const electionVocabulary = [/\belect(?:ion)?\b/, /\b(?:leader|coordinator|master)\b/];
 
-export function protocolsOf(code: Code): readonly Sighting[] {
+export function protocolsOf(code: Code): readonly CustomComponent[] {
   const found = code
     .gather([/vote|promise|(?<!s)elect/i, /leader|follower|coordinator|master|entries|ballot|propos|acceptor/i], protocolsIn)
     .filter(({ path }) => roleOf(path) === 'production');
   const voting = found.filter(({ isConsensus }) => isConsensus);
-  if (voting.length > 0 || found.length === 0) return voting.map(({ at, path }) => ({ ...at, path, kind: consensus }));
+  if (voting.length > 0 || found.length === 0) return voting.map(({ at, path }) => ({ ...at, path, kind: customConsensusKind }));
   const picked = new Set(electionsOf(code).map(({ path }) => path));
-  return found.flatMap(({ at, path }) => (picked.has(path) ? [] : { ...at, path, kind: election }));
+  return found.flatMap(({ at, path }) => (picked.has(path) ? [] : { ...at, path, kind: customElectionKind }));
 }
 
 function protocolsIn(file: FileFacts) {
@@ -72,22 +72,23 @@ function protocolsIn(file: FileFacts) {
     const places = patterns.map((pattern) => exprs[names.findIndex((name) => pattern.test(name))]);
     return places.includes(undefined) ? undefined : places[0];
   };
-  const vote = speaking(raft) ?? speaking(paxos);
-  const e = vote ?? speaking(bully);
-  if (!e || (!vote && (!exprs.some((each) => reachesPeer(file, each)) || file.exprs.some((each) => delegates(file, each))))) return [];
-  return [{ isConsensus: vote !== undefined, path: file.path, at: { name: ownerOf(file, e), range: e.range } }];
+  const vote = speaking(raftVocabulary) ?? speaking(paxosVocabulary);
+  const e = vote ?? speaking(electionVocabulary);
+  if (!e || (!vote && (!exprs.some((each) => reachesPeer(file, each)) || file.exprs.some((each) => usesLockOrRegistry(file, each)))))
+    return [];
+  return [{ isConsensus: vote !== undefined, path: file.path, at: { name: enclosingNameOf(file, e), range: e.range } }];
 }
 
 const reachesPeer = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'call' &&
-  (doesAny(e, 'runs on other nodes') ||
+  (hasAnyEffect(e, 'runs on other nodes') ||
     /^(?:abcast|multi_call)$/.test(e.name) ||
     (/^(?:send|cast|call)$/.test(e.name) && e.args[0] !== undefined && remotenessOf(file, e.args[0]) === 'node'));
 
 /** Whether a lock or a registry picks the leader. */
-const delegates = (file: FileFacts, e: Expr): boolean =>
+const usesLockOrRegistry = (file: FileFacts, e: Expr): boolean =>
   Boolean(
     lockOf(file, e) ??
       externalLockOf(file, e) ??
-      (e.kind === 'call' ? doesAny(e, 'registers name') : e.kind === 'tuple' && clusterNameOf(file, e)),
+      (e.kind === 'call' ? hasAnyEffect(e, 'registers name') : e.kind === 'tuple' && clusterNameOf(file, e)),
   );

@@ -6,9 +6,9 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { commands, membership, unawaitedCommands } from '../../libraries/ra';
 import { code as quoted } from '../../text/markdown';
-import { ownerOf, type Sighting } from './sighting';
+import { type CustomComponent, enclosingNameOf } from './component';
 
-export function unawaitedCommandsOf(code: Code): readonly Sighting[] {
+export function unawaitedCommandsOf(code: Code): readonly CustomComponent[] {
   const functions = code.filesWith([membership.words]).flatMap((file) => file.functions);
   const wrappers = functions.filter(({ steps }) => steps.some(({ calls }) => commands.includes(calls)));
   if (wrappers.length === 0) return [];
@@ -19,11 +19,11 @@ export function unawaitedCommandsOf(code: Code): readonly Sighting[] {
     .map(({ callee, ...at }) => ({ ...at, kind: unawaitedCommands, note: `Calls ${quoted(callee)} in a process that nothing awaits.` }));
 }
 
-const detaching = ['Task.start', 'Task.start_link', 'Task.Supervisor.start_child', 'Kernel.spawn', 'Kernel.spawn_link'];
+const fireAndForgetFunctions = ['Task.start', 'Task.start_link', 'Task.Supervisor.start_child', 'Kernel.spawn', 'Kernel.spawn_link'];
 
 function discardedCallsIn(file: FileFacts) {
-  return callsTo(file, detaching).flatMap((start) =>
-    calleesOf(start.args).map((callee) => ({ callee, name: ownerOf(file, start), path: file.path, range: start.callee })),
+  return callsTo(file, fireAndForgetFunctions).flatMap((start) =>
+    calleesOf(start.args).map((callee) => ({ callee, name: enclosingNameOf(file, start), path: file.path, range: start.callee })),
   );
 }
 

@@ -6,12 +6,12 @@ import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { membership, reformedCluster, trackedMembers } from '../../libraries/ra';
 import { code as quoted } from '../../text/markdown';
-import { ownerOf, type Sighting } from './sighting';
+import { type CustomComponent, enclosingNameOf } from './component';
 import { isMadeOfVisibleNodes } from './visible-lists';
 
 export const raftKinds = [reformedCluster, trackedMembers];
 
-export function raftMembersOf(code: Code): readonly Sighting[] {
+export function raftMembersOf(code: Code): readonly CustomComponent[] {
   const calls = code.gather([membership.words], membershipCallsIn);
   return calls.flatMap(({ callee, from, onNodeEvent, ...at }) => {
     const isListed = from.some((id) => isMadeOfVisibleNodes(code, at.path, id));
@@ -25,14 +25,14 @@ export function raftMembersOf(code: Code): readonly Sighting[] {
 function membershipCallsIn(file: FileFacts) {
   return callsTo(file, [...membership.forming, ...membership.forcing, ...membership.changing]).map((call) => ({
     callee: `${call.module}.${call.name}`,
-    name: ownerOf(file, call),
+    name: enclosingNameOf(file, call),
     path: file.path,
     range: call.callee,
-    from: [...call.args, ...loopedOver(file, call)].map(({ id }) => id),
+    from: [...call.args, ...iteratedCollections(file, call)].map(({ id }) => id),
     onNodeEvent: runsOnMessage(file, call, 'nodeup', 'nodedown'),
   }));
 }
 
 /** Returns the collections that the enclosing `Enum` calls iterate over. */
-const loopedOver = (file: FileFacts, call: Call): readonly Expr[] =>
+const iteratedCollections = (file: FileFacts, call: Call): readonly Expr[] =>
   [...ancestorsOf(file, call)].flatMap((e) => (e.kind === 'call' && e.module === 'Enum' ? e.args.slice(0, 1) : []));

@@ -3,17 +3,17 @@
 import { callSitesInFunction, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import type { Code } from '../../analysis/summaries/project-code';
 import { remoteWrites } from '../../libraries/fly-rpc';
-import type { Doing } from '../../libraries/library';
+import type { LibraryEffect } from '../../libraries/library';
 import { code as quoted } from '../../text/markdown';
-import type { Sighting } from './sighting';
+import type { CustomComponent } from './component';
 
-const writing = new Set<Doing | undefined>(['inserts rows', 'changes rows', 'inserts job']);
+const databaseWriteEffects = new Set<LibraryEffect | undefined>(['inserts rows', 'changes rows', 'inserts job']);
 
-export function remoteWritesOf(code: Code): readonly Sighting[] {
+export function remoteWritesOf(code: Code): readonly CustomComponent[] {
   const sites = code.filesWith([/rpc|Node\.spawn/]).flatMap(({ functions }) => functions.flatMap(callSitesInFunction));
   return sites.flatMap((site) => {
     const isRemote = stepAt(site).under.some((calls) => libraryOf(code, { calls })?.does === 'runs on other nodes');
-    if (!isRemote || !writing.has(libraryOf(code, stepAt(site))?.does)) return [];
+    if (!isRemote || !databaseWriteEffects.has(libraryOf(code, stepAt(site))?.does)) return [];
     const { module, name, arity, path } = site.function;
     return { kind: remoteWrites, name: quoted(name ? `${module}.${name}/${arity}` : path), ...placeOf(site) };
   });

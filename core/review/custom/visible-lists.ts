@@ -1,19 +1,19 @@
 /** Traces whether a value derives from the currently visible nodes, across functions and modules. */
 
-import { shrinking } from '../../analysis/nodes/visible-nodes';
+import { shrinkageSpec } from '../../analysis/nodes/visible-nodes';
 import { defineFlow } from '../../analysis/solver/flow';
 import type { Code } from '../../analysis/summaries/project-code';
 import { everything } from '../../analysis/values/flow/parts';
-import { doesAny } from '../../libraries/functions';
+import { hasAnyEffect } from '../../libraries/functions';
 
 const visibleNodes = defineFlow('visible nodes', {
   isComputed: true,
   from: (file, e, path) =>
-    path.every((part) => !part.startsWith('.')) && /^(?:listed|probed|removed)$/.test(`${shrinking.from(file, e, [])}`),
+    path.every((part) => !part.startsWith('.')) && /^(?:listed|probed|removed)$/.test(`${shrinkageSpec.from(file, e, [])}`),
   // Mapping or iterating over a list derives from that list.
-  besides: (file, e, path) => [...shrinking.besides(file, e, path), ...(shrinking.through(file, e, []) ?? [])],
+  besides: (file, e, path) => [...shrinkageSpec.besides(file, e, path), ...(shrinkageSpec.through(file, e, []) ?? [])],
   // The result of a remote call is not a node list, even if its arguments are.
-  stopAt: (_file, e) => e.kind === 'call' && doesAny(e, 'runs on other nodes'),
+  stopAt: (_file, e) => e.kind === 'call' && hasAnyEffect(e, 'runs on other nodes'),
 });
 
 /** `id` identifies an expression in the file at `path`. */

@@ -1,13 +1,17 @@
-import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
+import { definitionOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Expr, keywordValue } from '../../elixir/ir';
-import { modulesThat } from '../../libraries/functions';
+import { modulesWithEffect } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { isMonotonic, readingOf } from './analysis/clocks';
 import { dateSuggestions, toSystemTime } from './edits/reading';
 
-const fromUnix = modulesThat('shifts time').flatMap((of) => [`${of}.from_unix`, `${of}.from_unix!`, `${of}.from_gregorian_seconds`]);
+const dateFromNumberFunctions = modulesWithEffect('shifts time').flatMap((of) => [
+  `${of}.from_unix`,
+  `${of}.from_unix!`,
+  `${of}.from_gregorian_seconds`,
+]);
 
 export default {
   id: 'clock-monotonic-as-timestamp',
@@ -22,17 +26,17 @@ export default {
     for (const call of callsTo(file, [':telemetry.execute'])) {
       const measurements = call.args[1] && definitionOf(file, call.args[1]);
       const time = measurements && keywordValue(measurements, 'system_time');
-      if (time && isUnconverted(file, time)) yield finding(file, time, 'Monotonic time passed as `system_time`');
+      if (time && isRawMonotonicTime(file, time)) yield finding(file, time, 'Monotonic time passed as `system_time`');
     }
-    for (const call of callsTo(file, fromUnix)) {
+    for (const call of callsTo(file, dateFromNumberFunctions)) {
       const first = call.args[0];
-      if (first && isUnconverted(file, first)) yield finding(file, first, 'Monotonic time converted to a date');
+      if (first && isRawMonotonicTime(file, first)) yield finding(file, first, 'Monotonic time converted to a date');
     }
   },
 } satisfies Rule;
 
-const isUnconverted = (file: FileFacts, e: Expr): boolean =>
-  !ingredientsOf(file, e).some((part) => part.kind === 'call' && part.name === 'time_offset') && isMonotonic(file, e);
+const isRawMonotonicTime = (file: FileFacts, e: Expr): boolean =>
+  !dependenciesInFileOf(file, e).some((part) => part.kind === 'call' && part.name === 'time_offset') && isMonotonic(file, e);
 
 function finding(file: FileFacts, e: Expr, what: string): Finding {
   const reading = readingOf(file, e);

@@ -28,7 +28,7 @@ export default {
     for (const e of file.exprs) {
       if (e.kind !== 'binary') continue;
       // Match both `now + 15` and `now - started > 5_000`.
-      const clockIn = e.operator === '+' ? nativeClock : /^[<>]=?$/.test(e.operator) ? elapsed : undefined;
+      const clockIn = e.operator === '+' ? nativeClock : /^[<>]=?$/.test(e.operator) ? nativeClockOfDifference : undefined;
       const clock = clockIn?.(file, e.left) ?? clockIn?.(file, e.right);
       const duration = clock && (shortDuration(file, e.right) ?? shortDuration(file, e.left));
       if (!clock || duration === undefined) continue;
@@ -42,7 +42,7 @@ export default {
   },
 } satisfies Rule;
 
-function elapsed(file: FileFacts, e: Expr): Call | undefined {
+function nativeClockOfDifference(file: FileFacts, e: Expr): Call | undefined {
   const difference = definitionOf(file, e);
   return difference.kind === 'binary' && difference.operator === '-' ? nativeClock(file, difference.left) : undefined;
 }

@@ -1,14 +1,14 @@
 import { fieldWritesIn, patternIds } from '../../analysis/summaries/field-writes';
-import { bindingOf, type Path, type Step } from '../../analysis/values/bindings';
+import { bindingOf, type Path, type PathStep } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../../analysis/values/flow/backward';
-import { each } from '../../analysis/values/flow/parts';
+import { withPath } from '../../analysis/values/flow/parts';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, stepsUpFrom } from '../../elixir/facts';
+import { ancestorPairsOf, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
 import { calledName, type Expr, tupleItems } from '../../elixir/ir';
-import type { Related, Rule } from '../../lint/rule';
+import type { RelatedPlace, Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
-import { comparisonsIn, isReading, type Operation, readingOf } from './analysis/clocks';
+import { comparisonsIn, isReading, readingOf, type TimeOperation } from './analysis/clocks';
 import { wallReadingIn } from './analysis/time-flow';
 import { hybridClockSuggestions } from './edits/hybrid-clock';
 
@@ -31,7 +31,7 @@ export default {
   *check(file) {
     const judged = new Set<Expr>();
     for (const comparison of comparisonsIn(file)) {
-      const merge = scopeOf(file, comparison.expr);
+      const merge = enclosingMergeFunction(file, comparison.expr);
       const scope = merge ?? functionClauseOf(file, comparison.expr)?.clause;
       const module = moduleOf(file, comparison.expr);
       if (!scope || !module || judged.has(scope)) continue;
@@ -46,7 +46,7 @@ export default {
         message:
           'Last write wins by wall clock: with clock skew, an older write can win, and the newer one is lost. Use a hybrid logical clock or a version vector.',
         ...(reading && { related: [{ message: "The timestamp comes from the writing node's clock.", range: reading.range }] }),
-        silencedBy: counterIn(file, scope, comparison.expr),
+        silencedBy: earlierVersionComparison(file, scope, comparison.expr),
         suggestions: () => (part && writes.length > 0 ? hybridClockSuggestions(file, comparison, part, writes) : []),
       };
     }
@@ -54,17 +54,17 @@ export default {
 } satisfies Rule;
 
 /** Matches the names of functions that resolve a conflict between two copies. */
-const choosing = /(?:^|_)(?:merge|resolve)(?:_|[?!]|$)/;
+const mergeFunctionName = /(?:^|_)(?:merge|resolve)(?:_|[?!]|$)/;
 
 /** Returns the `Map.merge` callback or the merge/resolve function clause that contains `e`. */
-function scopeOf(file: FileFacts, e: Expr): Expr | undefined {
-  for (const [by, fn] of stepsUpFrom(file, e)) if (fn.kind === 'fn' && calledName(by) === 'Map.merge') return fn;
+function enclosingMergeFunction(file: FileFacts, e: Expr): Expr | undefined {
+  for (const [by, fn] of ancestorPairsOf(file, e)) if (fn.kind === 'fn' && calledName(by) === 'Map.merge') return fn;
   const clause = functionClauseOf(file, e);
-  return clause && choosing.test(clause.def.name) ? clause.clause : undefined;
+  return clause && mergeFunctionName.test(clause.def.name) ? clause.clause : undefined;
 }
 
 /** Returns the compared field or tuple element, if the operands are the same part of two different parameters of `scope`. */
-function comparedPart(file: FileFacts, { left, right }: Operation, scope: Expr): Step | undefined {
+function comparedPart(file: FileFacts, { left, right }: TimeOperation, scope: Expr): PathStep | undefined {
   const [a, b] = [parameterPart(file, left), parameterPart(file, right)];
   if (a?.of !== scope || b?.of !== scope || a.index === b.index || JSON.stringify(a.path) !== JSON.stringify(b.path)) return undefined;
   return a.path.at(-1);
@@ -78,36 +78,36 @@ interface ParameterPart {
 }
 
 function parameterPart(file: FileFacts, e: Expr): ParameterPart | undefined {
-  const path: Step[] = e.kind === 'field' ? [{ step: 'key', key: e.name }] : [];
+  const path: PathStep[] = e.kind === 'field' ? [{ step: 'key', key: e.name }] : [];
   const subject = e.kind === 'field' ? e.subject : e;
   const source = bindingOf(file, subject)?.source;
   if (source?.from === 'parameter') return { of: source.clause.clause, index: source.index, path: [...source.path, ...path] };
   return source?.from === 'argument' ? { of: source.fn, index: source.index, path: [...source.path, ...path] } : undefined;
 }
 
-const knownWrites = onceFor((_: ModuleDef) => new Map<string, readonly Expr[]>());
+const wallWritesCache = onceFor((_: ModuleDef) => new Map<string, readonly Expr[]>());
 
 /** Returns the wall-clock values that the module writes to a field or tuple element. Empty if any write there is a hybrid logical clock. */
-function wallWrites(file: FileFacts, module: ModuleDef, part: Step): readonly Expr[] {
+function wallWrites(file: FileFacts, module: ModuleDef, part: PathStep): readonly Expr[] {
   const key = JSON.stringify(part);
-  const known = knownWrites(module).get(key);
+  const known = wallWritesCache(module).get(key);
   if (known) return known;
   const itemOf = (e: Expr) => (part.step === 'tuple' && !patternIds(file).has(e.id) && tupleItems(e, part.size)[part.index]) || [];
   const written = part.step === 'key' ? fieldWritesIn(file, module, part.key) : exprsIn(file, module).flatMap(itemOf);
-  const writes = written.some(isHybrid) ? [] : written.filter((value) => isReading(file, value, 'wall'));
-  knownWrites(module).set(key, writes);
+  const writes = written.some(isHybridClockUpdate) ? [] : written.filter((value) => isReading(file, value, 'wall'));
+  wallWritesCache(module).set(key, writes);
   return writes;
 }
 
 /** The clock reading that both sides come from, where one side arrives from another node and the other is stored. */
-function replicatedStampOf(file: FileFacts, comparison: Operation): Expr | undefined {
-  const [received, stored] = copiesIn(file, comparison) ?? [];
+function replicatedStampOf(file: FileFacts, comparison: TimeOperation): Expr | undefined {
+  const [received, stored] = receivedAndStoredTraces(file, comparison) ?? [];
   return received?.sources.find(({ found }) => stored?.sources.some((other) => other.found === found))?.found;
 }
 
-function copiesIn(file: FileFacts, { left, right }: Operation) {
+function receivedAndStoredTraces(file: FileFacts, { left, right }: TimeOperation) {
   const sent = sentWritesIn(file);
-  const sides = sent.length > 0 ? [left, right].map((e) => traceBack(file, stamps, [[tupleItems(e)[0] ?? e, []]])) : [];
+  const sides = sent.length > 0 ? [left, right].map((e) => traceBack(file, timestampFlow, [[tupleItems(e)[0] ?? e, []]])) : [];
   const [stored, alsoStored] = sides.filter(({ ends }) => ends.some(({ kind }) => kind === 'stored'));
   const received = sides.find((side) => side !== stored && side.visits.some(({ e }) => sent.includes(e)));
   return received && stored && !alsoStored ? [received, stored] : undefined;
@@ -123,21 +123,21 @@ const sentWritesIn = onceFor((file: FileFacts): readonly Expr[] => {
   );
 });
 
-const stamps: Flow<Expr> = {
-  stopAt: (_file, e) => isHybrid(e),
+const timestampFlow: Flow<Expr> = {
+  stopAt: (_file, e) => isHybridClockUpdate(e),
   from: (file, e, path) => path.length === 0 && wallReadingIn(file, e) && e,
   besides(file, e, path) {
     const { owner, index } = parameterAt(file, e) ?? {};
-    return index === 0 && owner?.def.name.startsWith('handle_') ? each(sentWritesIn(file), path) : [];
+    return index === 0 && owner?.def.name.startsWith('handle_') ? withPath(sentWritesIn(file), path) : [];
   },
 };
 
 /** Whether `e` looks like a hybrid logical clock update, such as `max(now, previous + 1)`. */
-const isHybrid = (e: Expr): boolean => e.kind === 'call' && e.name === 'max';
+const isHybridClockUpdate = (e: Expr): boolean => e.kind === 'call' && e.name === 'max';
 
 /** Finds an earlier comparison of another part of the two copies, such as a version. The timestamp is then only a tie-breaker. */
-function counterIn(file: FileFacts, scope: Expr, byTime: Expr): Related | undefined {
+function earlierVersionComparison(file: FileFacts, scope: Expr, byTime: Expr): RelatedPlace | undefined {
   const earlier = comparisonsIn(file, scope).filter(({ expr }) => expr.range.end <= byTime.range.start);
-  const other = earlier.find((comparison) => comparedPart(file, comparison, scope) ?? copiesIn(file, comparison));
+  const other = earlier.find((comparison) => comparedPart(file, comparison, scope) ?? receivedAndStoredTraces(file, comparison));
   return other && { message: 'The copies are also ordered by this.', range: other.expr.range };
 }

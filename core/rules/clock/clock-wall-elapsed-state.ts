@@ -1,8 +1,8 @@
 import { clockReads } from '../../analysis/values/known-functions';
 import type { Rule } from '../../lint/rule';
-import { differenceText } from './analysis/clocks';
-import { localChecksIn, recordedAt } from './analysis/local-checks';
-import { recordedTimeOf } from './analysis/time-checks';
+import { timeDifferencePatterns } from './analysis/clocks';
+import { localChecksIn, recordingLocations } from './analysis/local-checks';
+import { recordedTimeKey } from './analysis/time-checks';
 import { monotonicSuggestions } from './edits/monotonic';
 
 export default {
@@ -12,7 +12,7 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   reportsAtOrigin: true,
-  triggers: { calls: clockReads.wall, pattern: differenceText },
+  triggers: { calls: clockReads.wall, pattern: timeDifferencePatterns },
 
   *check(file, { project }) {
     for (const check of localChecksIn(file, project)) {
@@ -22,15 +22,15 @@ export default {
         range: expr.range,
         message: isLiveness
           ? 'Liveness measured with the wall clock: a clock step (such as from NTP) fires the timeout early or late. Use `System.monotonic_time/1`.'
-          : `Elapsed time measured with the wall clock: a clock step makes it negative or far too long. ${isEscaping ? keepDate : 'Use `System.monotonic_time/1`.'}`,
+          : `Elapsed time measured with the wall clock: a clock step makes it negative or far too long. ${isEscaping ? keepDateAdvice : 'Use `System.monotonic_time/1`.'}`,
         ...(isLiveness && { severity: 'warning' }),
         ...(check.mayBeDate && { strict: true }),
-        about: recordedTimeOf(file, check),
-        related: recordedAt(check),
+        about: recordedTimeKey(file, check),
+        related: recordingLocations(check),
         suggestions: () => (isEscaping ? [] : monotonicSuggestions(file, check, project)),
       };
     }
   },
 } satisfies Rule;
 
-const keepDate = 'Keep this date, and add a monotonic reading for the interval.';
+const keepDateAdvice = 'Keep this date, and add a monotonic reading for the interval.';

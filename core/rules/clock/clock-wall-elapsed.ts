@@ -5,9 +5,17 @@ import { isLogged } from '../../analysis/values/logging';
 import { comesOnlyFrom, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, fullNameOf, functionsIn, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { hasAnyEffect } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { comparisonsIn, differencesIn, differenceText, isReading, isWallElapsed, type Operation, readingOf } from './analysis/clocks';
+import {
+  comparisonsIn,
+  differencesIn,
+  isReading,
+  isWallElapsed,
+  readingOf,
+  type TimeOperation,
+  timeDifferencePatterns,
+} from './analysis/clocks';
 import { decidesLease } from './analysis/lease-words';
 import { decidesLiveness } from './analysis/liveness';
 import { purposeOf } from './analysis/purposes';
@@ -15,7 +23,7 @@ import { timeCheckAt } from './analysis/time-checks';
 import { elapsedSuggestions, useMonotonicTime } from './edits/elapsed';
 
 /** Matches a public function that only reads the clock. Its results may be subtracted in another file. */
-const handsOutTime = /\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/;
+const clockHelperPattern = /\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/;
 
 export default {
   id: 'clock-wall-elapsed',
@@ -25,7 +33,10 @@ export default {
   hasSuggestions: true,
   fixable: 'safe',
   reportsAtOrigin: true,
-  triggers: { calls: clockReads.wall, pattern: differenceText.map(({ source }) => new RegExp(`${source}|${handsOutTime.source}`)) },
+  triggers: {
+    calls: clockReads.wall,
+    pattern: timeDifferencePatterns.map(({ source }) => new RegExp(`${source}|${clockHelperPattern.source}`)),
+  },
 
   *check(file, context) {
     const jumps = (context.project?.otp?.major ?? 0) >= 26;
@@ -47,59 +58,61 @@ export default {
         ...(fix ? { fix } : { suggestions: () => elapsedSuggestions(file, difference, context.project) }),
       };
     }
-    yield* sharedHelpers(file, context);
+    yield* clockHelperFindings(file, context);
   },
 } satisfies Rule;
 
 const message =
   'Elapsed time measured with the wall clock: a clock step between the readings makes it wrong. Use `System.monotonic_time/1`.';
 
-const keptMessage =
+const usedAsDateMessage =
   'Elapsed time measured with the wall clock: a clock step makes it wrong. Keep the date, and measure with `System.monotonic_time/1`.';
 
 const timeOfDayMessage =
   'Elapsed time measured with `Time`: it has no date, so the difference is negative across midnight. Use `System.monotonic_time/1`.';
 
 /** Whether the difference is part of `first + div(second - first, 2)`, which yields a timestamp, not an elapsed time. */
-function isMidpoint(file: FileFacts, { expr, right: first }: Operation): boolean {
+function isMidpoint(file: FileFacts, { expr, right: first }: TimeOperation): boolean {
   const part = parentOf(file, expr);
   const sum = part && parentOf(file, part);
   return sum?.kind === 'binary' && sum.operator === '+' && [sum.left, sum.right].some((side) => sameValue(file, side, first));
 }
 
 /** Local time minus UTC is the offset of the time zone, not an elapsed time. */
-function isZoneOffset(file: FileFacts, { left, right }: Operation): boolean {
+function isZoneOffset(file: FileFacts, { left, right }: TimeOperation): boolean {
   const isLocal = (side: Expr): boolean =>
-    [side, ...dependenciesOf(file, side)].some((e) => e.kind === 'call' && doesAny(e, 'reads wall clock') && e.name.startsWith('local'));
+    [side, ...dependenciesOf(file, side)].some(
+      (e) => e.kind === 'call' && hasAnyEffect(e, 'reads wall clock') && e.name.startsWith('local'),
+    );
   return isLocal(left) !== isLocal(right);
 }
 
 /** Whether both operands always come from a clock call. Excludes a stored date that only defaults to the current time. */
-function readsClocks(file: FileFacts, { left, right }: Operation): boolean {
+function readsClocks(file: FileFacts, { left, right }: TimeOperation): boolean {
   return [left, right].every((end) => comesOnlyFrom(file, end, 'clock'));
 }
 
 /** Whether the difference uses `Time`, which goes wrong every midnight and not only on a clock step. */
-const isTimeOfDay = ({ expr }: Operation): boolean => expr.kind === 'call' && expr.module === 'Time';
+const isTimeOfDay = ({ expr }: TimeOperation): boolean => expr.kind === 'call' && expr.module === 'Time';
 
-function messageFor(file: FileFacts, difference: Operation): string {
+function messageFor(file: FileFacts, difference: TimeOperation): string {
   if (isTimeOfDay(difference)) return timeOfDayMessage;
-  return [difference.left, difference.right].some((side) => isKept(file, side)) ? keptMessage : message;
+  return [difference.left, difference.right].some((side) => isUsedAsDate(file, side)) ? usedAsDateMessage : message;
 }
 
 /** Whether the reading is also used as a date, that is, for anything other than time arithmetic or logging. */
-function isKept(file: FileFacts, side: Expr): boolean {
+function isUsedAsDate(file: FileFacts, side: Expr): boolean {
   const isMeasuring = (by: Expr) =>
-    by.kind === 'binary' || comparisonsIn(file, by).length > 0 || (by.kind === 'call' && doesAny(by, 'subtracts time', 'shifts time'));
+    by.kind === 'binary' || comparisonsIn(file, by).length > 0 || (by.kind === 'call' && hasAnyEffect(by, 'subtracts time', 'shifts time'));
   const uses = boundTo(file, side) ? usesOfPattern(file, bindingOf(file, side)?.at) : [];
   return uses.some((use) => !isMeasuring(parentOf(file, use) ?? use) && !isLogged(file, use));
 }
 
-const sharedMessage =
+const clockHelperMessage =
   'Elapsed time measured with the wall clock: callers subtract these readings, so a clock step makes the result wrong. Use `System.monotonic_time/1`.';
 
 /** Reports public functions that only read the wall clock, if another file measures elapsed time with them. */
-function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
+function* clockHelperFindings(file: FileFacts, context: Context): Iterable<Finding> {
   if (!context.project) return;
   for (const def of functionsIn(file)) {
     const result = def.kind === 'def' && def.arity === 0 && def.clauses.length === 1 ? resultsOfFunction(def) : [];
@@ -111,7 +124,7 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
       .filter(({ clock, path }) => clock === name && path !== file.path)
       .map(({ path, range }) => ({ message: 'The elapsed time is computed here.', range, path }));
     if (related.length === 0) continue;
-    yield { range: reading.range, message: sharedMessage, related };
+    yield { range: reading.range, message: clockHelperMessage, related };
   }
 }
 

@@ -10,13 +10,13 @@ import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
 import { isReading } from './analysis/clocks';
-import { escapes } from './analysis/escapes';
+import { escapesModule } from './analysis/escapes';
 import { decidesLease } from './analysis/lease-words';
 import { isStoredByProject } from './analysis/persisted-fields';
 import { purposeOf } from './analysis/purposes';
-import { recordedTimeOf, type TimeCheck, timeChecksIn } from './analysis/time-checks';
-import { isAmong, isDuration, isRecorded, readingsIn, traceAll } from './analysis/time-flow';
-import { holderNodeOf, staysInLocalServer, travelOf } from './analysis/travels';
+import { recordedTimeKey, type TimeCheck, timeChecksIn } from './analysis/time-checks';
+import { hasReadingIn, isDuration, isOwnWallReading, readingsIn, traceAll } from './analysis/time-flow';
+import { findCrossNodeUse, holderNodeOf, staysInLocalServer } from './analysis/travels';
 import { monotonicSuggestions } from './edits/monotonic';
 import { marginIn, skewSuggestions } from './edits/skew';
 
@@ -43,7 +43,7 @@ export default {
     });
     for (const check of checks.sort((a, b) => a.expr.range.start - b.expr.range.start)) {
       const { expr } = check;
-      const about = recordedTimeOf(file, check);
+      const about = recordedTimeKey(file, check);
       const isLocal = !needsWallClock(file, check, project);
       const query = queryOf(file, check, project);
       const strict = isDuration(file, check.time);
@@ -54,7 +54,7 @@ export default {
       }
 
       const isOwn = isLocal && !isSetByCallers(file, check, project);
-      const travel = isLocal ? (holderNodeOf(file, check) ?? travelOf(file, expr, check.trace, project)) : undefined;
+      const travel = isLocal ? (holderNodeOf(file, check) ?? findCrossNodeUse(file, expr, check.trace, project)) : undefined;
       const monotonic = () => (isLocal && !travel ? monotonicSuggestions(file, check, project) : []);
       if (isOwn && !travel && !isOfUnknownOrigin(file, check)) {
         yield { range: expr.range, about, strict, message: localMessage, suggestions: monotonic };
@@ -70,7 +70,7 @@ export default {
         ...(!isOwn && { severity: 'info' }),
         strict: strict || namesMargin,
         silencedBy: margin && { message: 'This margin enters the comparison.', range: margin.range },
-        message: isLocal ? givenMessage : sharedMessage,
+        message: isLocal ? possiblySharedMessage : sharedMessage,
         ...(travel && { related: [travel] }),
         suggestions: () => [...skewSuggestions(file, check, project), ...monotonic()],
       };
@@ -83,7 +83,7 @@ const localMessage =
 const sharedMessage =
   'Shared lease checked against the local wall clock: with clock skew two nodes can hold it. Allow a margin for skew, and use a fencing token.';
 
-const givenMessage =
+const possiblySharedMessage =
   'Lease checked against the wall clock: a clock step makes it expire early or late. Add a skew margin, or use monotonic time if it stays on this node.';
 
 /** Whether other files pass in a deadline that this module never sets. It may then come from a database or from another node. */
@@ -96,14 +96,14 @@ function isSetByCallers(file: FileFacts, { expr, trace }: TimeCheck, project: Pr
 /** Whether the module also takes the deadline from somewhere that cannot be followed, so that no edit can switch its clock. */
 function isOfUnknownOrigin(file: FileFacts, { expr, trace }: TimeCheck): boolean {
   const def = functionClauseOf(file, expr)?.def;
-  if (!def || isRecorded(trace)) return false;
+  if (!def || isOwnWallReading(trace)) return false;
   const isWritten = trace.readings.size > 0 || [...trace.fields.keys()].some((name) => fieldWritesIn(file, def.module, name).length > 0);
   return isWritten || def.callback !== undefined || localCallsOf(file, def).length > 0;
 }
 
 /** Whether the deadline is stored, shared or comes from outside. */
 function needsWallClock(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
-  if (trace.isExternal || escapes(file, expr, trace, project) || traceAll(file, [...trace.fields.values()]).isExternal) return true;
+  if (trace.isExternal || escapesModule(file, expr, trace, project) || traceAll(file, [...trace.fields.values()]).isExternal) return true;
   return isStoredByProject(file, expr, [...trace.fields.keys()], project);
 }
 
@@ -114,7 +114,7 @@ function needsWallClock(file: FileFacts, { expr, trace }: TimeCheck, project: Pr
 function queryOf(file: FileFacts, { time, trace }: TimeCheck, project: ProjectFacts | undefined): Place | undefined {
   const queries = [...file.calls].flatMap(([name, calls]) => (ectoFunctions.test(name) ? calls : []));
   if (queries.length === 0) return undefined;
-  const stores = ({ args }: Call) => isAmong(trace, readingsIn(file, args));
+  const stores = ({ args }: Call) => hasReadingIn(trace, readingsIn(file, args));
   const write = trace.readings.size > 0 ? queries.slice(0, queryLimit).find(stores) : undefined;
   return write ? { path: file.path, range: write.callee } : fromDatabase.into(file, time, project?.code).sources[0]?.at;
 }

@@ -1,9 +1,9 @@
 import { clockReads } from '../../analysis/values/known-functions';
 import type { Rule } from '../../lint/rule';
-import { outsideWords } from './analysis/lease-words';
-import { localChecksIn, recordedAt } from './analysis/local-checks';
+import { hasExternalExpiryName } from './analysis/lease-words';
+import { localChecksIn, recordingLocations } from './analysis/local-checks';
 import { purposeOf } from './analysis/purposes';
-import { recordedTimeOf } from './analysis/time-checks';
+import { recordedTimeKey } from './analysis/time-checks';
 import { monotonicSuggestions } from './edits/monotonic';
 
 export default {
@@ -29,9 +29,9 @@ export default {
           ? 'Liveness checked against the wall clock: a clock step (such as from NTP) fires the timeout early or late. Use `System.monotonic_time/1`.'
           : 'Local deadline in wall-clock time: a clock step makes it expire early or late. Use `System.monotonic_time/1`.',
         ...(isLiveness && { severity: 'warning' }),
-        ...((check.mayBeDate || outsideWords(file, check.time) || purposeOf(file, check.expr) === 'shown') && { strict: true }),
-        about: recordedTimeOf(file, check),
-        related: recordedAt(check),
+        ...((check.mayBeDate || hasExternalExpiryName(file, check.time) || purposeOf(file, check.expr) === 'shown') && { strict: true }),
+        about: recordedTimeKey(file, check),
+        related: recordingLocations(check),
         suggestions: () => monotonicSuggestions(file, check, project),
       };
     }

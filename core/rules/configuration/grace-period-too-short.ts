@@ -3,11 +3,11 @@ import type { ProjectFinding, Rule } from '../../lint/rule';
 import { launchesIn } from '../../project/formation/formation';
 import { isManifest } from '../../project/manifests';
 import type { OwnContainer } from '../../project/platforms/containers';
-import { type Grace, graceOf } from '../../project/platforms/lifecycle';
+import { type GracePeriod, gracePeriodOf } from '../../project/platforms/lifecycle';
 import type { ProjectFacts } from '../../project/project';
 import { isProductionNode } from '../../project/shutdown';
 import { type Drain, drainsOf, isRetried } from './analysis/drains';
-import { longerGrace } from './edits/grace-period';
+import { suggestLongerGracePeriod } from './edits/grace-period';
 
 export default {
   id: 'grace-period-too-short',
@@ -29,9 +29,9 @@ export default {
     const drains = deployments.size > 0 ? drainsOf(project) : [];
     const seen = new Set<string>();
     for (const deployment of deployments.values()) {
-      const workloads = deployment.map((container) => ({ container, grace: graceOf(container, project.deploymentFiles) }));
+      const workloads = deployment.map((container) => ({ container, grace: gracePeriodOf(container, project.deploymentFiles) }));
       for (const { container, grace } of workloads) {
-        const own = drains.filter((drain) => runnersOf(drain, workloads).includes(container));
+        const own = drains.filter((drain) => containersToCheck(drain, workloads).includes(container));
         const finding = grace && findingOf(project, container, grace, own);
         const place = finding && `${finding.path} ${finding.range.start}`;
         if (!finding || !place || seen.has(place)) continue;
@@ -44,16 +44,16 @@ export default {
 
 interface Workload {
   readonly container: OwnContainer;
-  readonly grace: Grace | undefined;
+  readonly grace: GracePeriod | undefined;
 }
 
-const secondsLeft = ({ seconds, sleep }: Grace): number => Math.max(0, seconds - (sleep?.seconds ?? 0));
+const secondsLeft = ({ seconds, sleep }: GracePeriod): number => Math.max(0, seconds - (sleep?.seconds ?? 0));
 
 /**
  * Returns the containers to check against the drain. Workloads of one release often have roles (web, worker), guessed from their names. If
  * the names do not help and one workload has enough time, assumes that it does the work and returns none.
  */
-function runnersOf(drain: Drain, workloads: readonly Workload[]): readonly OwnContainer[] {
+function containersToCheck(drain: Drain, workloads: readonly Workload[]): readonly OwnContainer[] {
   const isForJobs = ({ container }: Workload): boolean => /worker|job|oban|queue|background/i.test(container.names.join());
   const named = workloads.filter((each) => isForJobs(each) === (drain.of === 'jobs'));
   if (named.length > 0 && named.length < workloads.length) return named.map(({ container }) => container);
@@ -62,39 +62,44 @@ function runnersOf(drain: Drain, workloads: readonly Workload[]): readonly OwnCo
 }
 
 /** Time for the rest of the application to stop. A shorter drain timeout is assumed not to be meant to wait for anything. */
-const margin = 5;
+const shutdownMarginSeconds = 5;
 
-function findingOf(project: ProjectFacts, container: OwnContainer, grace: Grace, drains: readonly Drain[]): ProjectFinding | undefined {
+function findingOf(
+  project: ProjectFacts,
+  container: OwnContainer,
+  grace: GracePeriod,
+  drains: readonly Drain[],
+): ProjectFinding | undefined {
   const { interrupt, sleep, value, key } = grace;
   const left = secondsLeft(grace);
-  const cut = drains.filter(({ seconds }) => seconds > left || (interrupt && seconds >= margin));
+  const cut = drains.filter(({ seconds }) => seconds > left || (interrupt && seconds >= shutdownMarginSeconds));
   const isLost = (each: Drain): boolean => each.place !== undefined && !isRetried(project, each);
   const drain = cut.find(isLost) ?? cut.find(({ place }) => place) ?? cut[0];
   const place = interrupt?.place ?? grace.place;
   if (!drain || !isManifest(place.path)) return undefined;
   // Whether the deployment defeats its own grace period: SIGINT halts the node at once, or the `preStop` sleep uses all of it.
-  const isVoid = interrupt ? grace.seconds > margin : sleep !== undefined && left === 0;
+  const isGraceDefeated = interrupt ? grace.seconds > shutdownMarginSeconds : sleep !== undefined && left === 0;
   // Jobs and requests drain one after the other.
   const longest = [...groupBy(drains, ({ of }) => of).values()].map(([first]) => first).filter((each) => each?.place || each === drain);
-  const needed = Math.ceil(longest.reduce((sum, each) => sum + (each?.seconds ?? 0), (sleep?.seconds ?? 0) + margin));
+  const needed = Math.ceil(longest.reduce((sum, each) => sum + (each?.seconds ?? 0), (sleep?.seconds ?? 0) + shutdownMarginSeconds));
   const seconds = Math.min(
     Math.max(needed, ...cut.map((each) => Math.ceil(each.seconds) + (sleep?.seconds ?? 0))),
     grace.limit ?? Infinity,
   );
-  const remedy = seconds < drain.seconds ? `Fly.io waits at most ${seconds} s.` : `${value ? 'Raise' : 'Set'} \`${key}\`.`;
+  const advice = seconds < drain.seconds ? `Fly.io waits at most ${seconds} s.` : `${value ? 'Raise' : 'Set'} \`${key}\`.`;
   return {
     ...place,
     ...(!isLost(drain) &&
-      !isVoid && { severity: 'info', strict: !drain.place && !value && !sleep && !interrupt && drain.of === 'requests' }),
+      !isGraceDefeated && { severity: 'info', strict: !drain.place && !value && !sleep && !interrupt && drain.of === 'requests' }),
     message: interrupt
       ? `No graceful shutdown: Fly.io sends SIGINT, which halts the node at once, so every deploy cuts off running ${drain.of}. Set \`kill_signal = "SIGTERM"\`.`
-      : `Grace period too short: ${drain.name} waits ${drain.seconds} s${drain.place ? '' : ' by default'}, but the node is killed ${left} s after SIGTERM, cutting off ${drain.of}. ${remedy}`,
+      : `Grace period too short: ${drain.name} waits ${drain.seconds} s${drain.place ? '' : ' by default'}, but the node is killed ${left} s after SIGTERM, cutting off ${drain.of}. ${advice}`,
     related: [
       ...cut.flatMap(({ place, of, seconds }) => (place ? { message: `The node waits up to ${seconds} s for its ${of}.`, ...place } : [])),
       ...(sleep
         ? [{ message: `The \`preStop\` hook uses ${sleep.seconds} s of the grace period.`, path: sleep.path, range: sleep.range }]
         : []),
     ],
-    suggestions: () => (seconds < drain.seconds ? [] : longerGrace(project, container, grace, seconds, place.path)),
+    suggestions: () => (seconds < drain.seconds ? [] : suggestLongerGracePeriod(project, container, grace, seconds, place.path)),
   };
 }

@@ -3,15 +3,23 @@ import { type Entry, entriesOf, isNil, keyOf, lookUp, type Value } from '../../a
 import { type FileFacts, textOf } from '../../elixir/facts';
 import { keywordPair } from '../../elixir/ir';
 import { type Strategy, strategyNamed, topologyKeys } from '../../libraries/libcluster';
-import { basisOf, exactVersionOf, forVersion } from '../../lint/coverage';
+import { basisOf, exactVersionOf, findingsForVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isUnreleased } from '../../project/project';
-import { isNeverRun, isUnread, type TopologyExpr, topologiesIn } from '../../project/topologies';
+import { isNeverRun, isTopologyUnused, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
-import { isForRunningAlone } from './analysis/topology-stage';
-import { movedIntoConfig, movedOutOfConfig, renameKey, withKeys, withoutKey, withString, withValue } from './edits/topology';
+import { isDevOrTestTopology } from './analysis/topology-stage';
+import {
+  renameKey,
+  suggestAddKeys,
+  suggestAtomValue,
+  suggestMoveIntoConfig,
+  suggestMoveOutOfConfig,
+  suggestRemoveKey,
+  suggestStringValue,
+} from './edits/topology';
 
 export default {
   id: 'libcluster-missing-or-unknown-key',
@@ -26,7 +34,11 @@ export default {
     for (const topology of topologiesIn(file)) {
       const strategy = strategyNamed(topology.strategyName ?? '', (name) => exactVersionOf(context.project, name));
       if (!strategy || !topology.strategy || isUnreleased(context.project, strategy.package ?? 'libcluster')) continue;
-      for (const finding of forVersion(context.project, strategy.package ?? 'libcluster', findingsOf(file, topology, strategy, context)))
+      for (const finding of findingsForVersion(
+        context.project,
+        strategy.package ?? 'libcluster',
+        findingsOf(file, topology, strategy, context),
+      ))
         yield finding.suggestions && isNeverRun(file, context.project) ? { ...finding, suggestions: () => [] } : finding;
     }
   },
@@ -35,12 +47,12 @@ export default {
 function* findingsOf(file: FileFacts, topology: TopologyExpr, strategy: Strategy, context: Context): Iterable<Finding> {
   const config = topology.config && evaluate(file, topology.config.value);
   const entries = config && entriesOf(config);
-  const pairless = config && withoutPairs(file, topology, config);
+  const pairless = config && checkKeywordList(file, topology, config);
   if (pairless) yield pairless;
-  const misplaced = keysBeside(file, topology, strategy);
+  const misplaced = checkTopLevelKeys(file, topology, strategy);
   yield* misplaced.map(({ finding }) => finding);
   if (config && !entries) return;
-  const unread = (entries ?? []).flatMap((entry) => unreadKey(file, topology, strategy, entries ?? [], entry) ?? []);
+  const unread = (entries ?? []).flatMap((entry) => checkIgnoredKey(file, topology, strategy, entries ?? [], entry) ?? []);
   yield* unread.map(({ finding }) => finding);
   yield* (entries ?? []).flatMap((entry) => wrongValue(file, topology, strategy, entry, context) ?? []);
   const isWhole = config ? config.kind === 'list' && !config.open : !topology.open;
@@ -51,7 +63,7 @@ function* findingsOf(file: FileFacts, topology: TopologyExpr, strategy: Strategy
 }
 
 /** Reports `[:hosts, [...]]` written for `[hosts: [...]]`. The list has no keys, and no strategy warns about that. */
-function withoutPairs(file: FileFacts, topology: TopologyExpr, config: Value): Finding | undefined {
+function checkKeywordList(file: FileFacts, topology: TopologyExpr, config: Value): Finding | undefined {
   const items = config.kind === 'list' && !config.open ? config.items : [];
   const [key, value, ...others] = items;
   if (key?.kind !== 'atom' || !items.every((item) => item.kind !== 'tuple')) return undefined;
@@ -72,20 +84,20 @@ interface KeyFinding {
 }
 
 /** Reports top-level topology keys that are unknown or belong under `config:`. */
-function keysBeside(file: FileFacts, topology: TopologyExpr, strategy: Strategy): readonly KeyFinding[] {
+function checkTopLevelKeys(file: FileFacts, topology: TopologyExpr, strategy: Strategy): readonly KeyFinding[] {
   return topology.pairs.flatMap((pair): KeyFinding[] => {
     const { key } = pair;
     if (key.kind !== 'atom' || topologyKeys.includes(key.value)) return [];
     const { value: name } = key;
-    const own = isRead(strategy, name) ? name : strategy.renamed[name];
+    const own = strategyReadsKey(strategy, name) ? name : strategy.renamed[name];
     const meant = own === undefined ? nearest(name, topologyKeys) : undefined;
     const advice =
       own !== undefined ? ` \`${shortName(topology)}\` reads \`${own}\` under \`config:\`. Move it there.` : adviceFor(meant, 'Remove it.');
     const suggestions = () =>
       own !== undefined
-        ? movedIntoConfig(file, topology, pair, own)
+        ? suggestMoveIntoConfig(file, topology, pair, own)
         : meant === undefined || keywordPair(topology.options, meant)
-          ? withoutKey(file, pair)
+          ? suggestRemoveKey(file, pair)
           : suggestFix(`Rename it to ${meant}`, replace(key.range, textOf(file, key.range).replace(name, meant)));
     const finding = {
       range: key.range,
@@ -99,7 +111,7 @@ function keysBeside(file: FileFacts, topology: TopologyExpr, strategy: Strategy)
 }
 
 /** Reports a key under `config:` that the strategy ignores. */
-function unreadKey(
+function checkIgnoredKey(
   file: FileFacts,
   topology: TopologyExpr,
   strategy: Strategy,
@@ -107,7 +119,7 @@ function unreadKey(
   entry: Entry,
 ): KeyFinding | undefined {
   const { name, key } = entry;
-  if (isRead(strategy, name)) return undefined;
+  if (strategyReadsKey(strategy, name)) return undefined;
   const { discarded } = strategy;
   if (name === discarded?.key && !all.some((other) => discarded.instead.includes(other.name))) {
     const message = `Unsupported key: \`${shortName(topology)}\` ignores \`${name}\`, so it finds no nodes. ${discarded.advice}`;
@@ -124,13 +136,15 @@ function unreadKey(
     basis: basisOf(name, [...strategy.required, ...strategy.optional], renamed !== undefined || topologyKeys.includes(name)),
     ...(fix && { fix }),
     ...((meant === undefined || isThere) && {
-      suggestions: () => (topologyKeys.includes(name) ? movedOutOfConfig(file, topology, entry.expr, name) : withoutKey(file, entry.expr)),
+      suggestions: () =>
+        topologyKeys.includes(name) ? suggestMoveOutOfConfig(file, topology, entry.expr, name) : suggestRemoveKey(file, entry.expr),
     }),
   };
   return { finding, meant };
 }
 
-const isRead = (strategy: Strategy, name: string): boolean => strategy.required.includes(name) || strategy.optional.includes(name);
+const strategyReadsKey = (strategy: Strategy, name: string): boolean =>
+  strategy.required.includes(name) || strategy.optional.includes(name);
 
 const adviceFor = (meant: string | undefined, otherwise: string): string =>
   ` ${meant === undefined ? otherwise : `Did you mean \`${meant}\`?`}`;
@@ -153,7 +167,7 @@ function wrongValue(file: FileFacts, topology: TopologyExpr, strategy: Strategy,
     const meant =
       nearest(value.kind === 'text' ? value.parts.join('') : given, allowed) ??
       allowed.find((atom) => value.kind === 'text' && value.parts[0] === atom);
-    const suggestions = () => (meant ? [meant] : allowed).flatMap((atom) => withValue(file, topology, entry, atom, project));
+    const suggestions = () => (meant ? [meant] : allowed).flatMap((atom) => suggestAtomValue(file, topology, entry, atom, project));
     return {
       basis: basisOf(given, allowed, value.kind !== 'atom'),
       range: value.expr.range,
@@ -164,7 +178,7 @@ function wrongValue(file: FileFacts, topology: TopologyExpr, strategy: Strategy,
   const needsText = (name === 'secret' && !isNil(value)) || name === 'query' || name === 'node_basename';
   if (!needsText || (value.kind !== 'atom' && value.kind !== 'module' && value.kind !== 'number')) return undefined;
   const outcome = name === 'secret' ? 'crashes on a `secret`' : `finds no nodes with a \`${name}\``;
-  const suggestions = () => withString(file, entry, project);
+  const suggestions = () => suggestStringValue(file, entry, project);
   return {
     range: value.expr.range,
     message: `Wrong option type: libcluster's \`${shortName(topology)}\` ${outcome} that is not a string. Pass a string.`,
@@ -182,16 +196,16 @@ function missingKeys(
 ): readonly Finding[] {
   const missing = strategy.required.filter((key) => !has(key));
   const { strategy: pair } = topology;
-  if (!pair || missing.length === 0 || missing.some((key) => isCompleted(file, topology, context, key))) return [];
+  if (!pair || missing.length === 0 || missing.some((key) => mayBeSetElsewhere(file, topology, context, key))) return [];
   const name = shortName(topology);
   const keys = missing.map((key) => `\`${key}\``).join(' and ');
   const isIdle = strategy.without === 'nothing' || (name === 'DNSPoll' && missing.length === strategy.required.length);
-  if (isIdle && (isOneOfSeveral(file, context) || isForRunningAlone(file, topology))) return [];
+  if (isIdle && (hasTopologiesElsewhere(file, context) || isDevOrTestTopology(file, topology))) return [];
   const outcome = isIdle
     ? `Missing libcluster option: without ${keys}, \`${name}\` never connects any nodes.`
     : `Missing libcluster option: \`${name}\` crashes at boot without ${keys}.`;
-  const severity = isUnread(file, topology, context.project) ? 'info' : 'warning';
-  const suggestions = () => withKeys(file, topology, missing, context.project);
+  const severity = isTopologyUnused(file, topology, context.project) ? 'info' : 'warning';
+  const suggestions = () => suggestAddKeys(file, topology, missing, context.project);
   return [{ range: pair.value.range, message: `${outcome} Add ${keys} under \`config:\`.`, ...(isIdle && { severity }), suggestions }];
 }
 
@@ -202,11 +216,11 @@ function missingService(file: FileFacts, topology: TopologyExpr, config: Value |
   if (lookUp(config, 'kubernetes_service_name')) return [];
   const message =
     'Missing libcluster option: without `kubernetes_service_name`, node names have an empty part and no node is found. Add it under `config:`.';
-  return [{ range: mode.expr.range, message, suggestions: () => withKeys(file, topology, ['kubernetes_service_name'], project) }];
+  return [{ range: mode.expr.range, message, suggestions: () => suggestAddKeys(file, topology, ['kubernetes_service_name'], project) }];
 }
 
 /** Whether another place in the project's configuration gives this topology the key, another strategy, or something that is not known. */
-function isCompleted(file: FileFacts, topology: TopologyExpr, context: Context, key: string): boolean {
+function mayBeSetElsewhere(file: FileFacts, topology: TopologyExpr, context: Context, key: string): boolean {
   const inside = ['topologies', topology.name, 'config', key];
   return (context.project?.config ?? []).some((entry) => {
     if (entry.app !== 'libcluster' || !entry.keys.every((k, i) => k === inside[i] || (i === 2 && k === 'strategy'))) return false;
@@ -218,7 +232,7 @@ function isCompleted(file: FileFacts, topology: TopologyExpr, context: Context, 
 }
 
 /** Whether another config file also defines topologies, in which case this file's may be unused. */
-function isOneOfSeveral(file: FileFacts, context: Context): boolean {
+function hasTopologiesElsewhere(file: FileFacts, context: Context): boolean {
   return (context.project?.config ?? []).some(
     ({ app, keys, path, value }) =>
       app === 'libcluster' && keys[0] === 'topologies' && path !== file.path && (value.kind !== 'list' || value.items.length > 0),

@@ -4,7 +4,7 @@ import { keyOf, listOf, type Value } from '../../analysis/values/evaluation/valu
 import { callsTo, collect, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../elixir/ir';
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
-import { basisOf, forVersion } from '../../lint/coverage';
+import { basisOf, findingsForVersion } from '../../lint/coverage';
 import { insertAt, replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { removeItem } from '../../lint/edits/lists';
@@ -13,7 +13,7 @@ import { childrenIn } from '../../project/children';
 import { isInProduction } from '../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import { startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
-import { withOwnId, withOwnName, withSupervisor } from './edits/topology';
+import { suggestClusterSupervisor, suggestUniqueChildId, suggestUniqueTopologyName } from './edits/topology';
 
 export default {
   id: 'libcluster-supervisor-wiring',
@@ -25,11 +25,11 @@ export default {
   triggers: { words: ['topologies', 'Strategy', 'Cluster'] },
 
   *check(file, context) {
-    for (const argument of argumentsIn(file)) yield* wrongShape(file, argument);
+    for (const argument of supervisorArgumentsIn(file)) yield* checkArgumentShape(file, argument);
     for (const topology of topologiesIn(file)) yield* missingFunctions(file, topology, context.project);
-    yield* sameNames(file);
-    yield* sameIds(file);
-    const place = context.project && neverStarted(context.project);
+    yield* checkDuplicateNames(file);
+    yield* checkDuplicateChildIds(file);
+    const place = context.project && unstartedTopologiesSetting(context.project);
     if (context.project && place?.path === file.path) {
       yield {
         range: place.keyRange,
@@ -37,7 +37,8 @@ export default {
           '`Cluster.Supervisor` is never started: these topologies are unused and the nodes never connect. Add it to a supervision tree.',
         // Only `info` if the name occurs in the text: no code refers to it, so it was commented out on purpose.
         severity: context.project.code.mentions('Cluster.Supervisor') ? 'info' : 'warning',
-        suggestions: () => (context.project?.code.mentions('Cluster.Supervisor') === false ? withSupervisor(context.project) : []),
+        suggestions: () =>
+          context.project?.code.mentions('Cluster.Supervisor') === false ? suggestClusterSupervisor(context.project) : [],
       };
     }
   },
@@ -46,12 +47,12 @@ export default {
 // --- the argument of the supervisor
 
 /** Returns the arguments passed to `Cluster.Supervisor` in child specs and calls. */
-const argumentsIn = (file: FileFacts): readonly Expr[] => [
+const supervisorArgumentsIn = (file: FileFacts): readonly Expr[] => [
   ...callsTo(file, ['Cluster.Supervisor.start_link/1', 'Cluster.Supervisor.child_spec/1']).flatMap(({ args }) => args),
   ...collect(file.exprs, (e) => (isAlias(tupleItems(e, 2)[0], 'Cluster.Supervisor') ? tupleItems(e).slice(1) : [])),
 ];
 
-function* wrongShape(file: FileFacts, argument: Expr): Iterable<Finding> {
+function* checkArgumentShape(file: FileFacts, argument: Expr): Iterable<Finding> {
   const value = evaluate(file, argument);
   if (areTopologies(argument, value)) {
     const title = 'Wrap the topologies in a list';
@@ -95,7 +96,7 @@ function areTopologies(argument: Expr, value: Value): boolean {
 const nameOf = (e: Expr): string => (e.kind === 'variable' || e.kind === 'call' || e.kind === 'attribute' ? e.name : '');
 
 /** Reports duplicate topology names in one list. libcluster uses the name as the child id. */
-function* sameNames(file: FileFacts): Iterable<Finding> {
+function* checkDuplicateNames(file: FileFacts): Iterable<Finding> {
   const names = new Map<string, TopologyExpr>();
   for (const topology of topologiesIn(file)) {
     const entry = parentOf(file, topology.options);
@@ -112,13 +113,13 @@ function* sameNames(file: FileFacts): Iterable<Finding> {
         suggestions: () =>
           sameValue(file, first.options, topology.options)
             ? suggestFix('Remove this copy of the topology', removeItem(file.text, entry.range))
-            : withOwnName(file, topology, nameRange),
+            : suggestUniqueTopologyName(file, topology, nameRange),
       };
   }
 }
 
 /** Reports two `Cluster.Supervisor` children with the same child id. */
-function* sameIds(file: FileFacts): Iterable<Finding> {
+function* checkDuplicateChildIds(file: FileFacts): Iterable<Finding> {
   const ids = new Map<string, Expr>();
   for (const { module, range } of childrenIn(file)) {
     const child = module === 'Cluster.Supervisor' ? exprsAt(file, range).find((e) => e.kind === 'tuple' || e.kind === 'map') : undefined;
@@ -133,7 +134,7 @@ function* sameIds(file: FileFacts): Iterable<Finding> {
         range: (given ?? child).range,
         message: `Duplicate child id \`${id}\`: the supervisor fails to start when both children are present. Give each its own \`id:\`.`,
         related: [{ message: 'The other child with this id.', range: first.range }],
-        suggestions: () => withOwnId(file, child, given, ids.size + 1),
+        suggestions: () => suggestUniqueChildId(file, child, given, ids.size + 1),
       };
   }
 }
@@ -145,14 +146,14 @@ function* sameIds(file: FileFacts): Iterable<Finding> {
 function areAlternatives(file: FileFacts, a: Expr, b: Expr): boolean {
   const [one, other] = [functionClauseOf(file, a), functionClauseOf(file, b)];
   if (one !== other && one?.def === other?.def) return true;
-  const [first, second] = [usedAt(file, a), usedAt(file, b)];
+  const [first, second] = [useSiteOf(file, a), useSiteOf(file, b)];
   if (functionClauseOf(file, first) !== functionClauseOf(file, second) || moduleOf(file, first) !== moduleOf(file, second)) return true;
   const around = new Map([...branchesAround(file, first)].map(({ branch, within }) => [branch.id, within]));
   return [...branchesAround(file, second)].some(({ branch, within }) => around.has(branch.id) && around.get(branch.id) !== within);
 }
 
 /** Returns the only call of the private function that contains `child`, or else `child` itself. */
-function usedAt(file: FileFacts, child: Expr): Expr {
+function useSiteOf(file: FileFacts, child: Expr): Expr {
   const def = functionClauseOf(file, child)?.def;
   return (def && onlyCallOf(file, def)) ?? child;
 }
@@ -175,7 +176,7 @@ function* missingFunctions(file: FileFacts, topology: TopologyExpr, project: Pro
     const fix: Fix = { title: `Use ${usual}`, edits: [replace(value.expr.range, usual)] };
     // `Epmd` and `LocalEpmd` never disconnect nodes.
     const isNeverCalled = key === 'disconnect' && /^Cluster\.Strategy\.(?:Local)?Epmd$/.test(topology.strategyName ?? '');
-    const moment = isNeverCalled ? 'with any strategy that disconnects nodes' : moments[key];
+    const moment = isNeverCalled ? 'with any strategy that disconnects nodes' : crashTimeByCallback[key];
     const finding: Finding = {
       basis: basisOf(name.value, Object.keys(connectionFunctions[owner] ?? {}), /^(?:dis)?connect(?:_node)?$|^nodes$/.test(name.value)),
       range: given.range,
@@ -183,11 +184,11 @@ function* missingFunctions(file: FileFacts, topology: TopologyExpr, project: Pro
       message: `Undefined function \`${owner}.${name.value}/${arity}\`: libcluster crashes ${moment}. Use \`${usual}\`.`,
       ...(!owner.includes('partisan') && { fix: arities ? { ...fix, safety: 'unsafe' as const } : fix }),
     };
-    yield* owner.includes('partisan') ? forVersion(project, 'partisan', [finding]) : [finding];
+    yield* owner.includes('partisan') ? findingsForVersion(project, 'partisan', [finding]) : [finding];
   }
 }
 
-const moments = {
+const crashTimeByCallback = {
   connect: 'when it finds a node',
   disconnect: 'when it disconnects a node',
   listNodes: 'when it lists nodes',
@@ -196,7 +197,7 @@ const moments = {
 // --- the whole project
 
 /** Returns the production `topologies` setting if the project never starts `Cluster.Supervisor`. */
-function neverStarted(project: ProjectFacts): ConfigEntry | undefined {
+function unstartedTopologiesSetting(project: ProjectFacts): ConfigEntry | undefined {
   const dependency = project.dependencies.get('libcluster');
   if (!dependency?.place || (dependency.only && !dependency.only.includes('prod'))) return undefined;
   if (!startsNoTopology(project)) return undefined;

@@ -3,13 +3,13 @@ import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { lookUp } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
 import { foreignStrategies, inventedStrategies, strategies } from '../../libraries/libcluster';
-import { basisOf, forVersion } from '../../lint/coverage';
+import { basisOf, findingsForVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isUnreleased } from '../../project/project';
-import { isNeverRun, isUnread, topologiesIn } from '../../project/topologies';
+import { isNeverRun, isTopologyUnused, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
-import { withStrategy } from './edits/topology';
+import { suggestStrategy } from './edits/topology';
 
 export default {
   id: 'libcluster-unknown-strategy',
@@ -20,7 +20,7 @@ export default {
   hasSuggestions: true,
   triggers: { words: ['Strategy'] },
 
-  check: (file, context) => forVersion(context.project, 'libcluster', findingsIn(file, context)),
+  check: (file, context) => findingsForVersion(context.project, 'libcluster', findingsIn(file, context)),
 } satisfies Rule;
 
 function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
@@ -28,19 +28,19 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
   for (const topology of topologiesIn(file)) {
     const { strategy, strategyName, config } = topology;
     if (!strategy || strategyName === undefined || !isUnknown(file, context, strategyName)) continue;
-    const meant = meantBy(strategyName);
+    const meant = intendedStrategy(strategyName);
     if (meant === undefined && !context.project) continue;
     const given = config && evaluate(file, config.value);
     const fits =
       meant !== undefined && strategy.value.kind === 'alias' && strategies.get(meant)?.required.every((key) => lookUp(given, key));
     yield {
-      ...(isUnread(file, topology, context.project) && { severity: 'info' as const }),
+      ...(isTopologyUnused(file, topology, context.project) && { severity: 'info' as const }),
       basis: basisOf(strategyName, strategies.keys(), strategyName === namespace || inventedStrategies.has(strategyName)),
       range: strategy.value.range,
       message: `Unknown libcluster strategy \`${strategyName}\`: \`Cluster.Supervisor\` fails at boot. ${meant === undefined ? 'Use a built-in strategy, or define this module.' : `Use \`${meant}\`.`}`,
       ...(fits
         ? { fix: { title: `Use ${meant.replace('Cluster.Strategy.', '')}`, edits: [replace(strategy.value.range, meant)] } }
-        : { suggestions: () => (isNeverRun(file, context.project) ? [] : withStrategy(file, topology, meant, context.project)) }),
+        : { suggestions: () => (isNeverRun(file, context.project) ? [] : suggestStrategy(file, topology, meant, context.project)) }),
     };
   }
 }
@@ -54,7 +54,7 @@ function isUnknown(file: FileFacts, context: Context, name: string): boolean {
   return !project || ![...project.dependencies.keys()].some((dependency) => dependency.startsWith('libcluster_'));
 }
 
-function meantBy(name: string): string | undefined {
+function intendedStrategy(name: string): string | undefined {
   const shortNameOf = (full: string): string => full.slice(namespace.length + 1);
   const last = nearest(shortNameOf(name), [...strategies.keys()].map(shortNameOf));
   return inventedStrategies.get(name) ?? (last && `${namespace}.${last}`);

@@ -6,28 +6,28 @@ import { byHosts } from '../../libraries/libcluster';
 import { changeConfig, schemaFunctions } from '../../libraries/mnesia';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { isUnread, topologiesIn } from '../../project/topologies';
+import { isTopologyUnused, topologiesIn } from '../../project/topologies';
 import { contains } from '../../text/positions';
-import { type Shape, stringsIn } from './analysis/string-names';
+import { type NodeNameShape, stringOriginOf } from './analysis/string-names';
 import { atomSuggestions } from './edits/node-atoms';
 
-const named = (module: string, names: string): readonly string[] => names.split(' ').map((name) => `${module}.${name}`);
+const qualifiedNames = (module: string, names: string): readonly string[] => names.split(' ').map((name) => `${module}.${name}`);
 
 /** Functions whose first argument is a single node name. */
-const takingOne = [
-  ...named('Node', 'connect disconnect ping monitor start spawn spawn_link spawn_monitor'),
-  ...named(':net_kernel', 'connect_node hidden_connect_node'),
-  ...named(':rpc', 'call block_call cast async_call'),
-  ...named(':erpc', 'call cast send_request'),
+const singleNodeFunctions = [
+  ...qualifiedNames('Node', 'connect disconnect ping monitor start spawn spawn_link spawn_monitor'),
+  ...qualifiedNames(':net_kernel', 'connect_node hidden_connect_node'),
+  ...qualifiedNames(':rpc', 'call block_call cast async_call'),
+  ...qualifiedNames(':erpc', 'call cast send_request'),
   ':net_adm.ping',
 ];
-const takingList = [
-  ...named(':rpc', 'multicall/5'),
-  ...named(':erpc', 'multicall multicast'),
-  ...named('GenServer', 'multi_call/4 abcast/3'),
+const nodeListFunctions = [
+  ...qualifiedNames(':rpc', 'multicall/5'),
+  ...qualifiedNames(':erpc', 'multicall multicast'),
+  ...qualifiedNames('GenServer', 'multi_call/4 abcast/3'),
   ...schemaFunctions,
 ];
-const calls = [...takingOne, ...takingList, ':rpc.multicall/4', 'GenServer.multi_call/3', changeConfig];
+const calls = [...singleNodeFunctions, ...nodeListFunctions, ':rpc.multicall/4', 'GenServer.multi_call/3', changeConfig];
 
 export default {
   id: 'node-name-as-string',
@@ -39,7 +39,7 @@ export default {
 
   *check(file, { project }) {
     for (const { e, names = e, shape, by } of [...hostsIn(file, project), ...argumentsIn(file)]) {
-      const strings = stringsIn(file, names, shape, project);
+      const strings = stringOriginOf(file, names, shape, project);
       const { source } = strings;
       if (!source) continue;
       const isHere = source.path === file.path && contains(e.range, source.range);
@@ -53,36 +53,36 @@ export default {
   },
 } satisfies Rule;
 
-interface Taken {
+interface NodeNameArgument {
   readonly e: Expr;
   /** If `e` is a function capture, the list whose items it is called with. */
   readonly names?: Expr;
-  readonly shape: Shape;
+  readonly shape: NodeNameShape;
   readonly by: string;
 }
 
-function hostsIn(file: FileFacts, project: ProjectFacts | undefined): readonly Taken[] {
-  return topologiesIn(file).flatMap((topology): readonly Taken[] => {
+function hostsIn(file: FileFacts, project: ProjectFacts | undefined): readonly NodeNameArgument[] {
+  return topologiesIn(file).flatMap((topology): readonly NodeNameArgument[] => {
     const e = byHosts.test(topology.strategyName ?? '') ? optionsIn(file, topology.config?.value).get('hosts') : undefined;
-    if (!e || topology.connect || isUnread(file, topology, project)) return [];
+    if (!e || topology.connect || isTopologyUnused(file, topology, project)) return [];
     // The application may convert the hosts to atoms before it starts libcluster.
     const isConverted = project?.code.filesWith([/:hosts\b/, /to_(?:existing_)?atom/, /topolog/]).some(({ path }) => path.endsWith('.ex'));
     return isConverted && file.path.endsWith('.exs') ? [] : [{ e, shape: 'list', by: 'libcluster' }];
   });
 }
 
-function argumentsIn(file: FileFacts): readonly Taken[] {
-  const captured = takingOne
+function argumentsIn(file: FileFacts): readonly NodeNameArgument[] {
+  const captured = singleNodeFunctions
     .flatMap((name) => file.captures.get(name) ?? [])
-    .flatMap((e): readonly Taken[] => {
+    .flatMap((e): readonly NodeNameArgument[] => {
       const names = listGivenTo(file, e);
       return names && e.arity === 1 ? [{ e, names, shape: 'list', by: `\`${calledName(e)}\`` }] : [];
     });
   return [...callsTo(file, calls).flatMap(argumentOf), ...captured];
 }
 
-function argumentOf(call: Call): readonly Taken[] {
+function argumentOf(call: Call): readonly NodeNameArgument[] {
   const name = calledName(call);
   const e = name === changeConfig ? isAtom(call.args[0], 'extra_db_nodes') && call.args[1] : call.args[0];
-  return e ? [{ e, shape: takingOne.includes(name) ? 'one' : 'list', by: `\`${name}\`` }] : [];
+  return e ? [{ e, shape: singleNodeFunctions.includes(name) ? 'one' : 'list', by: `\`${name}\`` }] : [];
 }

@@ -3,11 +3,11 @@ import { isAtom } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
 import { isInProduction, runsInProduction } from '../../project/environment';
-import { isForTrial } from '../../project/manifests';
+import { isDevOrSamplePath } from '../../project/manifests';
 import type { Range } from '../../text/positions';
 
-const parameter = 'prevent_overlapping_partitions';
-const writes = ['Application.put_env', ':application.set_env'];
+const kernelParameter = 'prevent_overlapping_partitions';
+const envSetters = ['Application.put_env', ':application.set_env'];
 
 export default {
   id: 'overlapping-partitions-disabled',
@@ -15,25 +15,25 @@ export default {
   category: 'partition-tolerance',
   severity: 'info',
   onlyInCluster: true,
-  triggers: { words: [parameter], manifestWords: [parameter] },
+  triggers: { words: [kernelParameter], manifestWords: [kernelParameter] },
 
   *check(file) {
-    for (const range of placesIn(file)) yield disabled(range);
+    for (const range of disablingRangesIn(file)) yield disabledFinding(range);
   },
 
   *checkProject(project) {
     for (const { name, value, path, range } of project.release) {
-      if (isForTrial(path)) continue;
-      if (name === `-kernel ${parameter}` && value === 'false') yield { path, ...disabled(range) };
-      if (name === `-${parameter}`) {
-        const message = `Ignored VM flag: it has no effect unless written as \`-kernel ${parameter} ${value}\`. Remove it to keep the default.`;
+      if (isDevOrSamplePath(path)) continue;
+      if (name === `-kernel ${kernelParameter}` && value === 'false') yield { path, ...disabledFinding(range) };
+      if (name === `-${kernelParameter}`) {
+        const message = `Ignored VM flag: it has no effect unless written as \`-kernel ${kernelParameter} ${value}\`. Remove it to keep the default.`;
         yield { path, range, message, severity: 'warning' };
       }
     }
   },
 } satisfies Rule;
 
-function disabled(range: Range): Finding {
+function disabledFinding(range: Range): Finding {
   return {
     range,
     message:
@@ -41,14 +41,14 @@ function disabled(range: Range): Finding {
   };
 }
 
-function* placesIn(file: FileFacts): Iterable<Range> {
+function* disablingRangesIn(file: FileFacts): Iterable<Range> {
   for (const { app, keys, environment, value, range } of configIn(file)) {
-    const isOff = app === 'kernel' && keys.length === 1 && keys[0] === parameter && isAtom(value, 'false');
+    const isOff = app === 'kernel' && keys.length === 1 && keys[0] === kernelParameter && isAtom(value, 'false');
     if (isOff && isInProduction({ environment })) yield range;
   }
-  for (const call of callsTo(file, writes)) {
+  for (const call of callsTo(file, envSetters)) {
     const [app, key, value] = call.args;
-    const isOff = isAtom(key, parameter) && isAtom(value, 'false');
+    const isOff = isAtom(key, kernelParameter) && isAtom(value, 'false');
 
     if (key && value && isAtom(app, 'kernel') && isOff && runsInProduction(file, call))
       yield { start: key.range.start, end: value.range.end };

@@ -7,17 +7,24 @@ import {
   partisanManagers,
   renamedPartisanKeys,
 } from '../../libraries/partisan';
-import { basisOf, forVersion } from '../../lint/coverage';
+import { basisOf, findingsForVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
-import { addItemAfter, relativeTo } from '../../lint/edits/lists';
+import { addItemAfter, withoutOwnPath } from '../../lint/edits/lists';
 import { removeSetting } from '../../lint/edits/manifests';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { configIn, settingOf } from '../../project/config';
 import { type ConfigEntry, versionOf } from '../../project/project';
 import { nearest } from '../../text/nearest';
-import { isMisnamedManager, isOtherVersion, valueName } from './analysis/partisan';
-import { isPair, moveBelow, movedBelow, renameSetting, withoutSetting, workingManagers } from './edits/partisan';
+import { isMisnamedManager, isUnsupportedPartisanVersion, valueName } from './analysis/partisan';
+import {
+  isPair,
+  moveAllUnderHyparview,
+  renameSetting,
+  suggestMoveUnderHyparview,
+  suggestRemoveSetting,
+  suggestWorkingManagers,
+} from './edits/partisan';
 
 export default {
   id: 'partisan-unknown-config',
@@ -28,10 +35,10 @@ export default {
   hasSuggestions: true,
   triggers: { words: ['partisan'], manifestWords: ['partisan'] },
 
-  check: (file, context) => forVersion(context.project, 'partisan', findingsIn(file, context)),
+  check: (file, context) => findingsForVersion(context.project, 'partisan', findingsIn(file, context)),
 
   *checkProject(project) {
-    if (isOtherVersion(project)) return;
+    if (isUnsupportedPartisanVersion(project)) return;
     for (const { name, path, range } of project.release) {
       const key = /^-partisan (\w+)$/.exec(name)?.[1];
       if (key === undefined || partisanKeys.has(key)) continue;
@@ -56,23 +63,23 @@ export default {
         message: `Unknown configuration key: Partisan ignores \`${key}\`. ${advice}`,
         ...(!isBelow && { suggestions }),
       };
-      for (const each of forVersion(project, 'partisan', [finding])) yield { ...each, path };
+      for (const each of findingsForVersion(project, 'partisan', [finding])) yield { ...each, path };
     }
   },
 } satisfies Rule;
 
 function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
-  if (isOtherVersion(context.project)) return;
+  if (isUnsupportedPartisanVersion(context.project)) return;
   const entries = configIn(file).filter((entry) => entry.app === 'partisan');
   for (const entry of entries) {
     const [name = '', below] = entry.keys;
     if (entry.keys.length === 1) {
-      if (!partisanKeys.has(name)) yield { ...unreadKey(file, entries, entry, name), basis: basisOfKey(name) };
+      if (!partisanKeys.has(name)) yield { ...ignoredKeyFinding(file, entries, entry, name), basis: basisOfKey(name) };
       else if (name === 'peer_service_manager') yield* wrongManager(context, entry);
-      else if (name === 'hyparview') yield* withoutEffect(file, context, entry);
+      else if (name === 'hyparview') yield* checkUnusedHyparviewSettings(file, context, entry);
     } else if (name === 'hyparview' && below !== undefined && entry.keys.length === 2) {
       if (!hyparviewKeys.has(below) && !(below in oldHyparviewKeys))
-        yield { ...unreadBelow(file, entries, entry, below), basis: basisOf(below, hyparviewKeys) };
+        yield { ...ignoredHyparviewKeyFinding(file, entries, entry, below), basis: basisOf(below, hyparviewKeys) };
     }
   }
 }
@@ -80,12 +87,12 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
 const basisOfKey = (key: string) =>
   basisOf(key, partisanKeys, key in renamedPartisanKeys || hyparviewKeys.has(key) || key in oldHyparviewKeys);
 
-function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): Finding {
+function ignoredKeyFinding(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): Finding {
   const range = entry.keyRange;
   if (hyparviewKeys.has(name) || name in oldHyparviewKeys) {
-    const fix = moveBelow(file, entries);
+    const fix = moveAllUnderHyparview(file, entries);
     const message = `Misplaced configuration key: Partisan ignores \`${name}\` at the top level. Move it under \`hyparview:\`.`;
-    return { range, message, ...(fix ? { fix } : { suggestions: () => movedBelow(file, entries, entry, name) }) };
+    return { range, message, ...(fix ? { fix } : { suggestions: () => suggestMoveUnderHyparview(file, entries, entry, name) }) };
   }
   const renamed = renamedPartisanKeys[name];
   const meant = renamed ?? nearest(name, partisanKeys);
@@ -94,7 +101,7 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
       range,
       message: `Unknown configuration key: Partisan ignores \`${name}\`. Remove it, or use a supported key.`,
       severity: 'warning',
-      suggestions: () => withoutSetting(file, entry),
+      suggestions: () => suggestRemoveSetting(file, entry),
     };
   const isThere = entries.some((other) => other.keys.length === 1 && other.keys[0] === meant);
   const fix = isThere ? undefined : renameSetting(file, entry, name, meant);
@@ -104,18 +111,18 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
     range,
     message: `Unknown key: Partisan ignores \`${name}\`${meant === 'peer_service_manager' && !isThere ? ' and builds a full mesh' : ''}. ${advice}.`,
     ...(fix && { fix: renamed === undefined ? { ...fix, safety: 'unsafe' as const } : fix }),
-    ...(isThere && { suggestions: () => withoutSetting(file, entry) }),
+    ...(isThere && { suggestions: () => suggestRemoveSetting(file, entry) }),
   };
 }
 
-function unreadBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): Finding {
+function ignoredHyparviewKeyFinding(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): Finding {
   const meant = nearest(name, hyparviewKeys);
   const fix = meant === undefined || entries.some(({ keys }) => keys[1] === meant) ? undefined : renameSetting(file, entry, name, meant);
   return {
     range: entry.keyRange,
     message: `Unknown configuration key: Partisan ignores \`${name}\` under \`hyparview:\`. ${meant === undefined ? 'Remove it.' : `Did you mean \`${meant}\`?`}`,
     severity: 'warning',
-    suggestions: () => (fix ? suggestFix(fix.title, ...fix.edits) : withoutSetting(file, entry)),
+    suggestions: () => (fix ? suggestFix(fix.title, ...fix.edits) : suggestRemoveSetting(file, entry)),
   };
 }
 
@@ -130,7 +137,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
       message:
         'Broken peer service manager: this one fails at startup in Partisan 5.0. Use another, such as `:partisan_pluggable_peer_service_manager`.',
       severity: 'warning',
-      suggestions: () => workingManagers(entry),
+      suggestions: () => suggestWorkingManagers(entry),
     };
     return;
   }
@@ -145,13 +152,13 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
     range,
     message: `Unknown manager \`${entry.value.kind === 'atom' ? ':' : ''}${name}\`: Partisan fails to start. Use \`:${meant ?? [...partisanManagers.keys()][0]}\`.`,
     ...(meant === undefined
-      ? { suggestions: () => workingManagers(entry) }
+      ? { suggestions: () => suggestWorkingManagers(entry) }
       : { fix: { title: `Use :${meant}`, safety: 'unsafe', edits: [replace(range, `:${meant}`)] } }),
   };
 }
 
 /** Reports HyParView settings when another manager is in use, explicitly or by default. */
-function* withoutEffect(file: FileFacts, context: Context, entry: ConfigEntry): Iterable<Finding> {
+function* checkUnusedHyparviewSettings(file: FileFacts, context: Context, entry: ConfigEntry): Iterable<Finding> {
   const config = context.project?.config ?? configIn(file);
   const setting = settingOf(config, 'partisan', ['peer_service_manager']);
   const isNowhere = context.project && !context.project.code.names('peer_service_manager') && !config.some(isMisnamedManager);
@@ -167,9 +174,9 @@ function* withoutEffect(file: FileFacts, context: Context, entry: ConfigEntry): 
     suggestions: () => [
       ...suggestFix(
         { title: 'Use the HyParView manager', caveat: 'Change it on every node at once.' },
-        ...relativeTo(file.path, [switched]),
+        ...withoutOwnPath(file.path, [switched]),
       ),
-      ...withoutSetting(file, entry),
+      ...suggestRemoveSetting(file, entry),
     ],
   };
 }

@@ -21,14 +21,14 @@ export default {
         range,
         message: `Inverted shell test: this default overwrites \`${name}\` when it is set, and is skipped when it is empty. Test with \`-z\`.`,
         suggestions: () =>
-          suggestFix('Assign the default when the variable is empty', invertedTest(project.textOf(path) ?? '', range, name)),
+          suggestFix('Assign the default when the variable is empty', invertShellTest(project.textOf(path) ?? '', range, name)),
       };
     }
   },
 } satisfies Rule;
 
 /** Changes the `-n` or `! -z` test before the assignment to `-z`. Undefined if there is an `else`, whose meaning would change too. */
-function invertedTest(text: string, { start, end }: Range, name: string): TextEdit | undefined {
+function invertShellTest(text: string, { start, end }: Range, name: string): TextEdit | undefined {
   const from = Math.max(0, start - 300);
   const tests = [...text.slice(from, start).matchAll(/(-n|!\s+-z)\s+"?\$\{?(\w+)/g)];
   const test = tests.filter(([, , variable]) => variable === name).at(-1);

@@ -8,7 +8,7 @@ import { startConditionOf } from '../../project/child-conditions';
 import { configIn } from '../../project/config';
 import { type ChildPlace, type ProjectFacts, versionOf } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
-import { jobForOne, schedulersOf } from './analysis/quantum';
+import { findSingletonJob, schedulersOf } from './analysis/quantum';
 
 export default {
   id: 'scheduler-runs-on-every-node',
@@ -25,18 +25,20 @@ export default {
     yield* ignoredOptions(file, project, schedulers);
     if (!project.hasSigns) return;
     for (const scheduler of schedulers) {
-      const places = (project.children.get(scheduler) ?? []).filter((place) => place.path === file.path && !isSingle(project, place));
-      const job = places.length > 0 ? jobForOne(project, scheduler) : undefined;
-      if (job) for (const { range } of places) yield { range, message: onEachNode, related: [job] };
+      const places = (project.children.get(scheduler) ?? []).filter(
+        (place) => place.path === file.path && !isSingletonOrConditional(project, place),
+      );
+      const job = places.length > 0 ? findSingletonJob(project, scheduler) : undefined;
+      if (job) for (const { range } of places) yield { range, message: duplicateJobsMessage, related: [job] };
     }
   },
 } satisfies Rule;
 
-const onEachNode =
+const duplicateJobsMessage =
   'Duplicate scheduled jobs: every node starts this Quantum scheduler, so each job runs once per node. Run it under `Highlander`, or use Oban’s cron.';
 
 /** Whether something makes the scheduler run on one node, or decides whether it runs at all. */
-const isSingle = (project: ProjectFacts, place: ChildPlace): boolean =>
+const isSingletonOrConditional = (project: ProjectFacts, place: ChildPlace): boolean =>
   isOnOneNode(project, place) || startConditionOf(project, place) !== undefined;
 
 /** Reports the `global` option in a scheduler's config or in its `use` line. */
@@ -54,12 +56,12 @@ function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: Rea
       range,
       message,
       severity: 'error',
-      suggestions: () => (isWrapped(project, name) ? suggestFix('Remove the global option', removeItem(file.text, range)) : []),
+      suggestions: () => (alreadyRunsOnOneNode(project, name) ? suggestFix('Remove the global option', removeItem(file.text, range)) : []),
     };
 }
 
 /** Whether the scheduler already runs on one node, so that removing the option is enough. */
-function isWrapped(project: ProjectFacts, scheduler: string): boolean {
+function alreadyRunsOnOneNode(project: ProjectFacts, scheduler: string): boolean {
   const children = project.children.get(scheduler) ?? [];
   return children.length > 0 && children.every((child) => isOnOneNode(project, child));
 }

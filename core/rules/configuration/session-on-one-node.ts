@@ -1,19 +1,19 @@
 import { callSitesInFunction, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { cacheChangedBy, cacheTriggers } from '../../analysis/stores/local-caches';
-import { isDrawn } from '../../analysis/stores/request-state';
+import { storesRandomValue } from '../../analysis/stores/request-state';
 import { summaryOf } from '../../analysis/summaries/summary-reads';
 import { definitionOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isAtom, keywordValue } from '../../elixir/ir';
-import { namesOf } from '../../libraries/functions';
+import { bareFunctionNames } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Finding, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { isInProduction } from '../../project/environment';
-import { runsSeveral } from '../../project/evidence';
+import { runsMultipleInstances } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 
-const stores = new Map(libraries.flatMap(({ sessions = {} }) => Object.entries(sessions)));
+const librarySessionStores = new Map(libraries.flatMap(({ sessions = {} }) => Object.entries(sessions)));
 
 export default {
   id: 'session-on-one-node',
@@ -24,34 +24,34 @@ export default {
   severity: 'warning',
   readsSummaries: true,
   triggers: {
-    words: [...namesOf([...stores.keys()]), ...cacheTriggers.words],
-    pattern: new RegExp([...stores.keys(), cacheTriggers.pattern.source].join('|')),
+    words: [...bareFunctionNames([...librarySessionStores.keys()]), ...cacheTriggers.words],
+    pattern: new RegExp([...librarySessionStores.keys(), cacheTriggers.pattern.source].join('|')),
     when: (_, project): boolean => hasSeveralNodes(project),
   },
 
   *check(file, { project }) {
     if (!project || !hasSeveralNodes(project)) return;
-    yield* leftByRequests(file, project);
+    yield* checkCustomSessionStores(file, project);
     for (const e of file.exprs) {
       if (e.kind !== 'call' || e.name !== 'plug') continue;
       const advice = adviceFor(file, e, project);
-      if (advice !== undefined) yield inMemory(e, advice);
+      if (advice !== undefined) yield localSessionFinding(e, advice);
     }
-    for (const [child, { store, unless, below, advice }] of stores) {
+    for (const [child, { store, unless, below, advice }] of librarySessionStores) {
       if (store || !childrenIn(file).some(({ module }) => module === child)) continue;
       if (unless?.some((key) => isSet(project, key, below))) continue;
       for (const start of project.children.get(child) ?? []) {
         if (start.path !== file.path) continue;
-        yield inMemory(start, advice);
+        yield localSessionFinding(start, advice);
       }
     }
   },
 } satisfies Rule;
 
-const hasSeveralNodes = (project: ProjectFacts): boolean => project.hasSigns || runsSeveral(project);
+const hasSeveralNodes = (project: ProjectFacts): boolean => project.hasSigns || runsMultipleInstances(project);
 
 /** Reports hand-written session stores: node-local cache entries that one request writes and another reads. */
-function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
+function* checkCustomSessionStores(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   const { code } = project;
   for (const change of summaryOf(file).functions.flatMap(callSitesInFunction)) {
     const cache = libraryOf(code, stepAt(change))?.does === 'fills cache' ? cacheChangedBy(code, change) : undefined;
@@ -60,7 +60,7 @@ function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Findi
       range: placeOf(change).range,
       about: cache,
       store: cache,
-      ...(!(runsSeveral(project) && isDrawn(code, change)) && { severity: 'info' as const }),
+      ...(!(runsMultipleInstances(project) && storesRandomValue(code, change)) && { severity: 'info' as const }),
       message:
         'Node-local state shared between requests: the next request may reach another node and miss this entry. Keep it in the database or another shared store.',
       unless: [{ unless: 'no other request asks for it', cache, change }],
@@ -70,7 +70,7 @@ function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Findi
 
 function adviceFor(file: FileFacts, { args: [plug, given] }: Call, project: ProjectFacts): string | undefined {
   const options = given && definitionOf(file, given);
-  const known = plug?.kind === 'alias' ? stores.get(plug.name) : undefined;
+  const known = plug?.kind === 'alias' ? librarySessionStores.get(plug.name) : undefined;
   if (!known || known.unless?.some((key) => keywordValue(options, key) || isSet(project, key, known.below))) return undefined;
   const store = keywordValue(options, 'store');
   return !known.store || isAtom(store, known.store) ? known.advice : undefined;
@@ -81,7 +81,7 @@ function isSet(project: ProjectFacts, key: string, below?: string): boolean {
   return project.config.filter(isInProduction).some(({ keys }) => keys.at(-1) === key && (below === undefined || keys.at(-2) === below));
 }
 
-function inMemory({ range }: Pick<Expr, 'range'>, advice: string): Finding {
+function localSessionFinding({ range }: Pick<Expr, 'range'>, advice: string): Finding {
   return {
     range,
     message: `Node-local session store: users are signed out when a request reaches another node. To share sessions, ${advice}.`,

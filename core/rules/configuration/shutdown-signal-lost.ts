@@ -1,5 +1,5 @@
 import { suggestFix } from '../../lint/edits/code';
-import { relativeTo } from '../../lint/edits/lists';
+import { withoutOwnPath } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 import { launchesIn } from '../../project/formation/formation';
 import { lostSignals } from '../../project/shutdown';
@@ -24,7 +24,7 @@ export default {
         message:
           'The shell does not forward SIGTERM, so every deploy kills the node without a graceful shutdown. Start the release with `exec`.',
         ...(script && { related: [{ message: 'The script starts the release without `exec`.', path: script.path, range: script.range }] }),
-        suggestions: () => suggestFix('Start the node with exec', ...relativeTo(path, execEdits(project, lost))),
+        suggestions: () => suggestFix('Start the node with exec', ...withoutOwnPath(path, execEdits(project, lost))),
       };
     }
   },

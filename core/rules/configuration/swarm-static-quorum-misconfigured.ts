@@ -4,7 +4,7 @@ import type { FileFacts } from '../../elixir/facts';
 import { isAlias } from '../../elixir/ir';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix, suggestTemplate } from '../../lint/edits/code';
-import { addConfigAfter, addSettingAfter, relativeTo } from '../../lint/edits/lists';
+import { addConfigAfter, addSettingAfter, withoutOwnPath } from '../../lint/edits/lists';
 import type { Context, Finding, Rule, SuggestedEdit, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { configIn, settingOf } from '../../project/config';
@@ -13,7 +13,7 @@ import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
 
 /** Swarm's default for `static_quorum_size`. */
-const byDefault = 2;
+const defaultQuorumSize = 2;
 
 export default {
   id: 'swarm-static-quorum-misconfigured',
@@ -24,19 +24,19 @@ export default {
   triggers: { words: ['StaticQuorumRing', 'static_quorum_size'] },
 
   *check(file, context) {
-    const nodes = context.project && nodesOf(context.project);
+    const nodes = context.project && declaredNodeCountOf(context.project);
     for (const entry of configIn(file)) {
       if (entry.app !== 'swarm' || entry.keys.length !== 1 || !isInProduction(entry)) continue;
-      if (entry.keys[0] === 'distribution_strategy') yield* withoutSize(context, entry, nodes);
-      else if (entry.keys[0] === 'static_quorum_size' && hasStrategy(file, context)) yield* wrongSize(file, entry, nodes);
+      if (entry.keys[0] === 'distribution_strategy') yield* checkMissingQuorumSize(context, entry, nodes);
+      else if (entry.keys[0] === 'static_quorum_size' && usesQuorumRing(file, context)) yield* wrongSize(file, entry, nodes);
     }
   },
 } satisfies Rule;
 
-type Nodes = Place & { readonly count: number };
+type DeclaredNodeCount = Place & { readonly count: number };
 
 /** Returns the declared cluster size, or else the highest replica count if the project has only one workload. */
-function nodesOf({ clusterSize, replicas }: ProjectFacts): Nodes | undefined {
+function declaredNodeCountOf({ clusterSize, replicas }: ProjectFacts): DeclaredNodeCount | undefined {
   if (clusterSize) return { ...clusterSize, count: clusterSize.size };
   const names = new Set(replicas.map(({ name }) => name));
   const [most] = [...replicas].sort((a, b) => b.count - a.count);
@@ -45,18 +45,19 @@ function nodesOf({ clusterSize, replicas }: ProjectFacts): Nodes | undefined {
 
 const isQuorumRing = ({ value }: ConfigEntry): boolean => isAlias(value, 'Swarm.Distribution.StaticQuorumRing');
 
-function hasStrategy(file: FileFacts, { project }: Context): boolean {
+function usesQuorumRing(file: FileFacts, { project }: Context): boolean {
   const strategy = settingOf(project?.config ?? configIn(file), 'swarm', ['distribution_strategy']);
   return strategy !== undefined && isQuorumRing(strategy);
 }
 
-function* withoutSize({ project }: Context, entry: ConfigEntry, nodes: Nodes | undefined): Iterable<Finding> {
-  if (!isQuorumRing(entry) || !project || project.code.names('static_quorum_size') || (nodes && nodes.count < 2 * byDefault)) return;
+function* checkMissingQuorumSize({ project }: Context, entry: ConfigEntry, nodes: DeclaredNodeCount | undefined): Iterable<Finding> {
+  if (!isQuorumRing(entry) || !project || project.code.names('static_quorum_size') || (nodes && nodes.count < 2 * defaultQuorumSize))
+    return;
   const pair = `static_quorum_size: ${majorityCode(nodes)}`;
   const edit = addSettingAfter(project, entry, pair) ?? addConfigAfter(project, entry, `config :swarm, ${pair}`);
   yield {
     range: entry.value.range,
-    suggestions: () => majoritySuggestions(nodes, ...relativeTo(entry.path, [edit])),
+    suggestions: () => majoritySuggestions(nodes, ...withoutOwnPath(entry.path, [edit])),
     message: `Missing \`static_quorum_size\`: the default is 2, so with four or more nodes both sides of a partition can run every process. Set it to ${nodes ? majority(nodes.count) : 'a majority of the nodes'}.`,
     ...(nodes && { related: [{ message: `The cluster has ${nodes.count} nodes.`, path: nodes.path, range: nodes.range }] }),
   };
@@ -64,15 +65,18 @@ function* withoutSize({ project }: Context, entry: ConfigEntry, nodes: Nodes | u
 
 const majority = (count: number): number => Math.floor(count / 2) + 1;
 
-const majorityCode = (nodes: Nodes | undefined): string =>
+const majorityCode = (nodes: DeclaredNodeCount | undefined): string =>
   nodes ? `${majority(nodes.count)}` : `div(${tabStop('String.to_integer(System.fetch_env!("CLUSTER_SIZE"))')}, 2) + 1`;
 
-const majoritySuggestions = (nodes: Nodes | undefined, ...edits: readonly (SuggestedEdit | undefined)[]): readonly Suggestion[] =>
+const majoritySuggestions = (
+  nodes: DeclaredNodeCount | undefined,
+  ...edits: readonly (SuggestedEdit | undefined)[]
+): readonly Suggestion[] =>
   nodes
     ? suggestFix(`Require ${majority(nodes.count)} of ${nodes.count} nodes`, ...edits)
     : suggestTemplate({ title: 'Require a majority', caveat: 'Fill in the number of nodes, or set `CLUSTER_SIZE`.' }, ...edits);
 
-function* wrongSize(file: FileFacts, entry: ConfigEntry, nodes: Nodes | undefined): Iterable<Finding> {
+function* wrongSize(file: FileFacts, entry: ConfigEntry, nodes: DeclaredNodeCount | undefined): Iterable<Finding> {
   const value = evaluate(file, entry.value);
   const size = value.kind === 'number' ? value.value : Number.parseInt(textOf(value) ?? '', 10);
   const isKnown = value.kind === 'number' || (value.kind === 'text' && textOf(value) !== undefined);

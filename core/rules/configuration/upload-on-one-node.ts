@@ -1,13 +1,13 @@
 import { callSiteOf } from '../../analysis/calls/call-graph';
-import { entriesOf, lifetimeOf } from '../../analysis/processes/entry-points';
+import { entryPointsOf, lifetimeOf } from '../../analysis/processes/entry-points';
 import { definitionOf, dependenciesOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { evidenceOf, runsSeveral } from '../../project/evidence';
+import { clusterEvidenceOf, runsMultipleInstances } from '../../project/evidence';
 
-const copying = ['cp', 'copy', 'rename'].flatMap((name) => [`File.${name}`, `File.${name}!`]);
+const fileCopyFunctions = ['cp', 'copy', 'rename'].flatMap((name) => [`File.${name}`, `File.${name}!`]);
 
 export default {
   id: 'upload-on-one-node',
@@ -17,13 +17,13 @@ export default {
   isAboutLocalStore: true,
   severity: 'info',
   strict: true,
-  triggers: { calls: copying, pattern: /["/]static["/]/ },
+  triggers: { calls: fileCopyFunctions, pattern: /["/]static["/]/ },
 
   *check(file, { project }) {
-    if (!project || !(evidenceOf(project) === 'signs' || runsSeveral(project))) return;
-    for (const call of callsTo(file, copying)) {
+    if (!project || !(clusterEvidenceOf(project) === 'signs' || runsMultipleInstances(project))) return;
+    for (const call of callsTo(file, fileCopyFunctions)) {
       const [, target] = call.args;
-      if (!target || !isStatic(file, target) || !entriesOf(project.code, callSiteOf(file, call)).some(lifetimeOf)) continue;
+      if (!target || !isInStaticDirectory(file, target) || !entryPointsOf(project.code, callSiteOf(file, call)).some(lifetimeOf)) continue;
       yield {
         range: call.callee,
         message:
@@ -34,7 +34,7 @@ export default {
 } satisfies Rule;
 
 /** Whether the file path always points into a `static` directory. */
-function isStatic(file: FileFacts, path: Expr): boolean {
+function isInStaticDirectory(file: FileFacts, path: Expr): boolean {
   const parts = [...dependenciesOf(file, path)].flatMap((part) => [...dependenciesOf(file, definitionOf(file, part))]);
   const values = parts.map((part) => evaluate(file, part));
   if (values.some((value) => value.kind === 'either' || (value.kind === 'unknown' && (value.source || value.fallback)))) return false;

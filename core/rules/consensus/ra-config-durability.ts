@@ -3,11 +3,11 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
-import { callsInProject, firstMembers, isScript, serverStarts } from './analysis/ra';
+import { callsInProject, initialMembersIn, isScript, serverStarts } from './analysis/ra';
 import { dataDirSuggestions } from './edits/ra-startup';
 
 /** Functions that start or recover Raft members on this node. */
-const servers = [':ra_system.start_default', ...serverStarts];
+const memberStartFunctions = [':ra_system.start_default', ...serverStarts];
 
 export default {
   id: 'ra-config-durability',
@@ -15,10 +15,10 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
-  triggers: { calls: [...servers], manifestWords: ['RELEASE_NODE', 'name'] },
+  triggers: { calls: [...memberStartFunctions], manifestWords: ['RELEASE_NODE', 'name'] },
 
   *check(file, { project }) {
-    for (const members of firstMembers(file)) {
+    for (const members of initialMembersIn(file)) {
       const seen = visibleNodesBehind(file, members);
       if (!seen) continue;
       yield {
@@ -29,14 +29,14 @@ export default {
         ...(seen.range.start < members.range.start && { related: [{ message: 'The connected nodes are read here.', range: seen.range }] }),
       };
     }
-    if (project && !isScript(file.path) && !callsInProject(project, servers).some(({ path }) => path < file.path))
-      yield* withoutDirectory(file, project);
+    if (project && !isScript(file.path) && !callsInProject(project, memberStartFunctions).some(({ path }) => path < file.path))
+      yield* checkMissingDataDir(file, project);
   },
 
   *checkProject(project) {
-    const named = usesRa(project) ? addressedName(project) : undefined;
-    const [start] = named ? callsInProject(project, servers) : [];
-    if (!named || !start || !namesDirectory(project)) return;
+    const named = usesRa(project) ? findIpBasedNodeName(project) : undefined;
+    const [start] = named ? callsInProject(project, memberStartFunctions) : [];
+    if (!named || !start || !maySetDataDir(project)) return;
     yield {
       path: named.path,
       range: named.range,
@@ -53,9 +53,9 @@ function usesRa({ dependencies }: ProjectFacts): boolean {
 }
 
 /** Reports a missing `data_dir` at the file's first call that starts a member. */
-function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
-  const [first] = callsTo(file, servers);
-  if (!first || !usesRa(project) || !isDeployed(project) || namesDirectory(project)) return;
+function* checkMissingDataDir(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
+  const [first] = callsTo(file, memberStartFunctions);
+  if (!first || !usesRa(project) || !isDeployed(project) || maySetDataDir(project)) return;
   yield {
     range: first.callee,
     about: 'the data directory',
@@ -66,7 +66,7 @@ function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Fin
 }
 
 /** Whether anything may set `data_dir`: the config, a start argument, a release setting, or Khepri, which embeds `:ra`. */
-function namesDirectory(project: ProjectFacts): boolean {
+function maySetDataDir(project: ProjectFacts): boolean {
   const isForRa = project.config.some(({ app }) => app === 'ra') || project.code.filesWith(['data_dir', /:ra(?:_system)?\b/]).length > 0;
   if (isForRa && project.code.names('data_dir')) return true;
   if (['start_in', 'khepri'].some(project.code.names) || project.code.mayCall(':ra.start_in')) return true;
@@ -78,7 +78,7 @@ function isDeployed(project: ProjectFacts): boolean {
   return project.config.some(({ path }) => /^config\/(?:runtime|prod|releases)\.exs$/.test(path));
 }
 
-function addressedName(project: ProjectFacts): Place | undefined {
+function findIpBasedNodeName(project: ProjectFacts): Place | undefined {
   return project.release.find(
     ({ name, value }) =>
       /^(?:RELEASE_NODE|-name)$/.test(name) && /@[^@]*(?:\b|_)(?:POD_?|HOST_?|CONTAINER_?|PRIVATE_)?IPV?[46]?\b|hostname -[iI]/.test(value),

@@ -16,7 +16,7 @@ export default {
   triggers: { words: ['data_dir', 'wal_data_dir', 'start_in'] },
 
   *check(file) {
-    for (const given of new Set(directories(file))) {
+    for (const given of new Set(dataDirsIn(file))) {
       if (!isBinary(definitionOf(file, given))) continue;
       // If this is the variable's only use, report and fix its definition instead.
       const at = isOnlyUse(file, given) ? definitionOf(file, given) : given;
@@ -29,29 +29,31 @@ export default {
   },
 } satisfies Rule;
 
-const keys = ['data_dir', 'wal_data_dir'];
+const dataDirKeys = ['data_dir', 'wal_data_dir'];
 
 /** Returns the expressions used as a `:ra` data directory: in the config, in start calls and in `put_env`. */
-function directories(file: FileFacts): readonly Expr[] {
-  const configured = configIn(file).filter((entry) => entry.app === 'ra' && entry.keys.length === 1 && keys.includes(entry.keys[0] ?? ''));
+function dataDirsIn(file: FileFacts): readonly Expr[] {
+  const configured = configIn(file).filter(
+    (entry) => entry.app === 'ra' && entry.keys.length === 1 && dataDirKeys.includes(entry.keys[0] ?? ''),
+  );
   const started = callsTo(file, [':ra.start_in/1']).flatMap((call) => call.args[0] ?? []);
   const options = callsTo(file, [':ra.start/1', ':ra_system.start/1']).flatMap((call) => {
     const value = call.args[0] && definitionOf(file, call.args[0]);
-    return keys.flatMap((key) => keywordValue(value, key) ?? []);
+    return dataDirKeys.flatMap((key) => keywordValue(value, key) ?? []);
   });
   const put = callsTo(file, ['Application.put_env/3', ':application.set_env/3']).flatMap(({ args: [app, key, value] }) =>
-    isAtom(app, 'ra') && key?.kind === 'atom' && keys.includes(key.value) && value ? [value] : [],
+    isAtom(app, 'ra') && key?.kind === 'atom' && dataDirKeys.includes(key.value) && value ? [value] : [],
   );
   return [...configured.map((entry) => entry.value), ...started, ...options, ...put];
 }
 
-const binaries =
+const binaryReturningCallPattern =
   /^(?:System\.(?:get_env|fetch_env!|tmp_dir!?|user_home!?)|Path\.\w+|File\.cwd!|Application\.app_dir|String\.(?!to_charlist$)\w+|Kernel\.to_string|:code\.priv_dir_binary)$/;
 
 function isBinary(value: Expr): boolean {
   if (value.kind === 'string') return true;
   if (value.kind === 'binary') return value.operator === '<>';
-  return value.kind === 'call' && binaries.test(calledName(value)) && !/\?$|^(?:split|to_atom|length)/.test(value.name);
+  return value.kind === 'call' && binaryReturningCallPattern.test(calledName(value)) && !/\?$|^(?:split|to_atom|length)/.test(value.name);
 }
 
 function asCharlist(file: FileFacts, value: Expr): Fix {

@@ -1,7 +1,7 @@
 import { definitionOf } from '../../analysis/values/data-flow';
 import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
-import { machineArguments } from './analysis/ra';
+import { machineConfigsIn } from './analysis/ra';
 import { configMapSuggestions } from './edits/ra-startup';
 
 export default {
@@ -15,7 +15,7 @@ export default {
 
   *check(file, { project }) {
     if (coverageOf(project, 'ra') === 'incompatible') return;
-    for (const config of machineArguments(file)) {
+    for (const config of machineConfigsIn(file)) {
       const value = definitionOf(file, config);
       if (!/^(?:list|atom|integer|float|string|charlist|tuple)$/.test(value.kind)) continue;
       yield {

@@ -1,6 +1,6 @@
-import { valuesIn } from '../../analysis/values/control-dependence';
+import { testedValuesIn } from '../../analysis/values/control-dependence';
 import { calledFunction } from '../../analysis/values/data-flow';
-import { boundIn, type Onward, traceForward } from '../../analysis/values/flow/forward';
+import { type ForwardFlow, patternVariableUses, traceForward } from '../../analysis/values/flow/forward';
 import { storedBy } from '../../analysis/values/flow/places';
 import { clockOf } from '../../analysis/values/known-functions';
 import { isLogged } from '../../analysis/values/logging';
@@ -8,11 +8,11 @@ import { originsOf } from '../../analysis/values/origins';
 import { isDiscarded } from '../../analysis/values/result-branches';
 import { enclosing, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
 import { type Call, calledName, conditionOf, descendants, type Expr } from '../../elixir/ir';
-import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
+import { hasAnyEffect, libraryFunctionOf, serviceClientModules } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
-import { appliedCallsBy, isOwnStorage, machinesIn } from './analysis/ra';
-import { commandSuggestions, metaSuggestions, useMeta } from './edits/ra-meta';
+import { groupCallsInApply, isReplicaStorageCall, machinesIn } from './analysis/ra';
+import { commandSuggestions, metaSuggestions, metaTimeFix } from './edits/ra-meta';
 
 export default {
   id: 'ra-machine-nondeterministic',
@@ -26,23 +26,24 @@ export default {
 
   *check(file, context) {
     for (const machine of machinesIn(file, context)) {
-      const byReason = new Map(appliedCallsBy(file, machine, reason));
-      const causeOf = (call: Call) => reason(call) && (missesState(file, call) ? harmless : reason(call));
-      for (const [why, calls] of appliedCallsBy(file, machine, causeOf)) {
-        const tested = testedIn(file, machine);
+      const byReason = new Map(groupCallsInApply(file, machine, nondeterminismReason));
+      const causeOf = (call: Call) =>
+        nondeterminismReason(call) && (neverReachesState(file, call) ? harmlessReason : nondeterminismReason(call));
+      for (const [why, calls] of groupCallsInApply(file, machine, causeOf)) {
+        const tested = conditionValuesIn(file, machine);
         // In a machine with local storage, a wrapped local read may belong to that storage too.
-        const hasStorage = calls.some((each) => isOwnStorage(file, machine, each));
-        const foreign = calls.filter((each) => !isOwnStorage(file, machine, each) && !(hasStorage && each.replaces));
+        const hasStorage = calls.some((each) => isReplicaStorageCall(file, machine, each));
+        const foreign = calls.filter((each) => !isReplicaStorageCall(file, machine, each) && !(hasStorage && each.replaces));
         const worst = foreign.length > 0 ? foreign : calls;
         const call = worst.find((each) => tested.has(each)) ?? worst[0] ?? calls[0];
         // An existing suppression comment or baseline entry may point at a harmless call of the same kind.
         const alike = byReason.get(why) ?? calls;
         const other = alike.find((each) => tested.has(each)) ?? alike[0];
-        const fix = useMeta(file, machine, calls);
+        const fix = metaTimeFix(file, machine, calls);
         yield {
           range: call.range,
           ...(other !== call && { alsoAt: other.range.origin ?? other.range }),
-          silencedBy: why === harmless ? { message: `The value ${harmless}.`, range: call.range } : undefined,
+          silencedBy: why === harmlessReason ? { message: `The value ${harmlessReason}.`, range: call.range } : undefined,
           message: `Nondeterministic Raft machine: \`${call.local ? '' : `${call.module}.`}${call.name}\` ${why}, so replicas diverge. Use a value from \`meta\` or the command.`,
           ...(clockOf(call) && !tested.has(call) && { severity: 'warning' }),
           ...(foreign.length === 0 && { severity: 'info' }),
@@ -56,11 +57,11 @@ export default {
   },
 } satisfies Rule;
 
-const harmless = 'never reaches the state of the machine';
-const changing = 'can differ per node and on replay';
+const harmlessReason = 'never reaches the state of the machine';
+const externalStateReason = 'can differ per node and on replay';
 
 /** Calls whose result differs between nodes or between replays. `why` goes into the message. */
-const differing: readonly { readonly call: RegExp; readonly why: string }[] = [
+const nondeterministicCalls: readonly { readonly call: RegExp; readonly why: string }[] = [
   { call: /^:rand\.|^Enum\.(?:random|shuffle|take_random)$|^:crypto\.strong_rand_bytes$|^:random\./, why: 'is random' },
   { call: /^Kernel\.make_ref$|^:erlang\.(?:make_ref|unique_integer)$|^System\.unique_integer$/, why: 'differs per node' },
   { call: idFunctions, why: 'differs per node' },
@@ -75,12 +76,15 @@ const differing: readonly { readonly call: RegExp; readonly why: string }[] = [
     call: /^:persistent_term\.get$|^:ets\.(?:lookup\w*|member|match\w*|select\w*|foldl|tab2list|first|next)$/,
     why: 'is node-local',
   },
-  { call: /(?:^|\.)Repo\.(?:get|all|one|exists|aggregate)\w*[?!]?$|^(?:GenServer|:gen_server)\.call$|^Agent\.get$/, why: changing },
-  { call: /^File\.(?:read|stat|ls|exists\?)\w*!?$/, why: changing },
+  {
+    call: /(?:^|\.)Repo\.(?:get|all|one|exists|aggregate)\w*[?!]?$|^(?:GenServer|:gen_server)\.call$|^Agent\.get$/,
+    why: externalStateReason,
+  },
+  { call: /^File\.(?:read|stat|ls|exists\?)\w*!?$/, why: externalStateReason },
 ];
 
 /** Returns the expressions that the machine compares or branches on, and their origins. */
-function testedIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
+function conditionValuesIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
   const parts = exprsIn(file, machine).flatMap((e) => {
     const condition = conditionOf(e);
     if (condition) return [...descendants(condition)];
@@ -93,30 +97,30 @@ function testedIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
  * Whether the call's result flows only into effects and logs, or selects a module to call. That choice is treated as part of the release,
  * like the code itself.
  */
-function missesState(file: FileFacts, call: Call): boolean {
-  const { sinks, open, isCut } = traceForward(file, besideState, [[call, []]]);
+function neverReachesState(file: FileFacts, call: Call): boolean {
+  const { sinks, open, isCut } = traceForward(file, nonStateFlow, [[call, []]]);
   return sinks.length > 0 && open.length === 0 && !isCut;
 }
 
 /**
  * Follows everything that is computed from a value or selected by it. A use that may change the state ends up in the trace's `open` list.
  */
-const besideState: Onward<true> = {
+const nonStateFlow: ForwardFlow<true> = {
   stopAt: (file, by) => by.kind === 'call' && !calledFunction(file, by),
   to(file, { kind, by, e, path }) {
     if (kind === 'returned') return functionClauseOf(file, by)?.def.name === 'apply' ? path[0]?.startsWith('2/3') || undefined : [];
     if (isLogged(file, by) || calledName(by) === ':telemetry.execute' || (by.kind === 'call' && by.receiver === e)) return true;
-    if (kind === 'pattern' && parentOf(file, by)?.kind === 'match' && valuesIn(by).length === 0) return boundIn(file, by);
+    if (kind === 'pattern' && parentOf(file, by)?.kind === 'match' && testedValuesIn(by).length === 0) return patternVariableUses(file, by);
     const next = kind === 'operand' || by.kind === 'if' ? by : enclosing(file, by, 'case', 'cond', 'with', 'for', 'fn');
     if (!next || isDiscarded(file, next) || (next.kind === 'unary' && next.operator === '^')) return undefined;
     return next.kind === 'call' && storedBy(file, next).length > 0 ? undefined : [[next, []]];
   },
 };
 
-function reason(call: Call): string | undefined {
+function nondeterminismReason(call: Call): string | undefined {
   if (clockOf(call)) return 'differs per node and on replay';
   const name = calledName(call);
   if (call.name === 'node' && call.args.length > 0) return undefined;
-  const asks = doesAny(call, 'reads cache') || libraryFunctionOf(call)?.onMiss || clients.includes(call.module ?? '');
-  return differing.find((d) => d.call.test(name))?.why ?? (asks ? changing : undefined);
+  const asks = hasAnyEffect(call, 'reads cache') || libraryFunctionOf(call)?.onMiss || serviceClientModules.includes(call.module ?? '');
+  return nondeterministicCalls.find((d) => d.call.test(name))?.why ?? (asks ? externalStateReason : undefined);
 }

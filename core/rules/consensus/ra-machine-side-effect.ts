@@ -1,7 +1,15 @@
 import type { Call } from '../../elixir/ir';
-import { clients, doesAny, functionsWhere, libraryFunctionOf, modulesThat, servers, splitName } from '../../libraries/functions';
+import {
+  functionsWhere,
+  genServerLikeModules,
+  hasAnyEffect,
+  libraryFunctionOf,
+  modulesWithEffect,
+  serviceClientModules,
+  splitName,
+} from '../../libraries/functions';
 import type { Rule, Severity } from '../../lint/rule';
-import { appliedCallsBy, isOwnStorage, machinesIn } from './analysis/ra';
+import { groupCallsInApply, isReplicaStorageCall, machinesIn } from './analysis/ra';
 import { effectSuggestions } from './edits/ra-effect';
 
 export default {
@@ -15,33 +23,40 @@ export default {
 
   *check(file, context) {
     for (const machine of machinesIn(file, context)) {
-      for (const [effect, [call, ...others]] of appliedCallsBy(file, machine, effectOf)) {
+      for (const [effect, [call, ...others]] of groupCallsInApply(file, machine, effectOf)) {
         yield {
           range: call.range,
           message: `Side effect in a Raft machine: every replica runs it, and again on log replay. ${effect.instead}.`,
           related: others.map(({ callee }) => ({ message: 'Another side effect of this kind.', range: callee })),
           suggestions: () => effectSuggestions(file, machine, [call, ...others]),
           ...(effect.severity && { severity: effect.severity }),
-          ...([call, ...others].every((each) => isOwnStorage(file, machine, each)) && { severity: 'info' }),
+          ...([call, ...others].every((each) => isReplicaStorageCall(file, machine, each)) && { severity: 'info' }),
         };
       }
     }
   },
 } satisfies Rule;
 
-const modCall = 'Return a `{:mod_call, module, function, arguments}` effect';
+const modCallAdvice = 'Return a `{:mod_call, module, function, arguments}` effect';
 
 interface Effect {
   readonly instead: string;
   readonly severity?: Severity;
 }
 
-const ofLibrary: Effect = { instead: modCall };
+const libraryEffect: Effect = { instead: modCallAdvice };
 
 /** Kinds of library call that have an effect outside the machine. */
-const outside = ['inserts rows', 'changes rows', 'transaction', 'tells all nodes', 'another process', 'runs on other nodes'] as const;
+const externalEffectKinds = [
+  'inserts rows',
+  'changes rows',
+  'transaction',
+  'tells all nodes',
+  'another process',
+  'runs on other nodes',
+] as const;
 
-const services = [...clients, ...functionsWhere(({ commands }) => commands).map((name) => splitName(name).module)];
+const services = [...serviceClientModules, ...functionsWhere(({ commands }) => commands).map((name) => splitName(name).module)];
 
 /** Calls that change something outside of the machine, and what to return instead. */
 const effects: readonly (Effect & { readonly call: RegExp })[] = [
@@ -52,11 +67,14 @@ const effects: readonly (Effect & { readonly call: RegExp })[] = [
   },
   { call: /^Process\.monitor$|^:erlang\.monitor$/, instead: 'Return a `{:monitor, :process, pid}` effect' },
   { call: /^Node\.monitor$/, instead: 'Return a `{:monitor, :node, node}` effect' },
-  { call: new RegExp(`^(?:${servers.join('|')}|:gen_statem)\\.(?:cast|call|reply|abcast|multi_call)$`), instead: modCall },
-  { call: /(?:^|\.)(?:PubSub|Endpoint)\.(?:local_|direct_)?broadcast\w*!?$/, instead: modCall },
-  { call: new RegExp(`^(?:${services.join('|')})\\.`), instead: modCall },
-  { call: /^File\.(?:write|rm|mkdir|cp|rename|touch)\w*!?$/, instead: modCall },
-  { call: new RegExp(`^(?:${modulesThat('starts child').join('|')})\\.(?:start|terminate)_child$`), instead: modCall },
+  {
+    call: new RegExp(`^(?:${genServerLikeModules.join('|')}|:gen_statem)\\.(?:cast|call|reply|abcast|multi_call)$`),
+    instead: modCallAdvice,
+  },
+  { call: /(?:^|\.)(?:PubSub|Endpoint)\.(?:local_|direct_)?broadcast\w*!?$/, instead: modCallAdvice },
+  { call: new RegExp(`^(?:${services.join('|')})\\.`), instead: modCallAdvice },
+  { call: /^File\.(?:write|rm|mkdir|cp|rename|touch)\w*!?$/, instead: modCallAdvice },
+  { call: new RegExp(`^(?:${modulesWithEffect('starts child').join('|')})\\.(?:start|terminate)_child$`), instead: modCallAdvice },
   {
     call: /^:ra\.(?:process_command|pipeline_command)$/,
     instead: 'Return a `{:mod_call, :ra, :pipeline_command, [server, command]}` effect',
@@ -76,5 +94,5 @@ const effects: readonly (Effect & { readonly call: RegExp })[] = [
 
 function effectOf(call: Call): Effect | undefined {
   const known = effects.find((effect) => effect.call.test(`${call.module}.${call.name}`));
-  return known ?? (doesAny(call, ...outside) && !libraryFunctionOf(call)?.deferred ? ofLibrary : undefined);
+  return known ?? (hasAnyEffect(call, ...externalEffectKinds) && !libraryFunctionOf(call)?.deferred ? libraryEffect : undefined);
 }

@@ -7,7 +7,7 @@ import { insertAt, replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import type { Rule, Suggestion } from '../../lint/rule';
-import { isBefore } from '../../project/project';
+import { isDependencyOlderThan } from '../../project/project';
 
 export default {
   id: 'ra-pipeline-correlation-atom',
@@ -18,10 +18,10 @@ export default {
   triggers: { calls: [':ra.pipeline_command/3', ':ra.pipeline_command/4'] },
 
   *check(file, context) {
-    if (isBefore(context.project, 'ra', '2.4')) return;
+    if (isDependencyOlderThan(context.project, 'ra', '2.4')) return;
     for (const call of callsTo(file, [':ra.pipeline_command/3', ':ra.pipeline_command/4'])) {
       const [, , correlation] = call.args;
-      if (!correlation || !neverAnswered(definitionOf(file, correlation))) continue;
+      if (!correlation || !isInvalidCorrelationId(definitionOf(file, correlation))) continue;
       yield {
         range: correlation.range,
         message:
@@ -32,7 +32,7 @@ export default {
   },
 } satisfies Rule;
 
-function neverAnswered(value: Expr): boolean {
+function isInvalidCorrelationId(value: Expr): boolean {
   if (value.kind === 'atom') return value.value !== 'no_correlation';
   return /^(?:alias|string|charlist|tuple|list|map|float)$/.test(value.kind);
 }

@@ -1,4 +1,4 @@
-import { outcomesOf, timedOut } from '../../analysis/solver/outcomes';
+import { outcomesOf, timeoutResult } from '../../analysis/solver/outcomes';
 import { usesOfPattern } from '../../analysis/values/bindings';
 import { type Use, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
@@ -9,9 +9,9 @@ import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule } from '../../lint/rule';
 import { timeoutClauseSuggestions } from './edits/ra-timeout';
 
-const triples = [':ra.process_command', ':ra.consistent_query', ':ra.members', ':ra.add_member', ':ra.remove_member'];
+const tripleReturningFunctions = [':ra.process_command', ':ra.consistent_query', ':ra.members', ':ra.add_member', ':ra.remove_member'];
 /** Queries whose reply is wrapped as `{{index, term}, reply}`. */
-const indexed = [':ra.local_query', ':ra.leader_query'];
+const indexedQueries = [':ra.local_query', ':ra.leader_query'];
 
 export default {
   id: 'ra-result-shape',
@@ -20,20 +20,20 @@ export default {
   severity: 'error',
   fixable: 'safe',
   hasSuggestions: true,
-  triggers: { calls: [...triples, ...indexed] },
+  triggers: { calls: [...tripleReturningFunctions, ...indexedQueries] },
 
   *check(file, { project }) {
     if (coverageOf(project, 'ra') === 'incompatible') return;
-    for (const call of callsTo(file, [...triples, ...indexed])) {
+    for (const call of callsTo(file, [...tripleReturningFunctions, ...indexedQueries])) {
       for (const use of usesOfValue(file, call)) {
         if (use.kind !== 'matched') continue;
-        const wrong = [...pairs(call, use)];
+        const wrong = [...checkPairPatterns(call, use)];
         yield* wrong;
         if (wrong.length > 0) continue;
-        if (indexed.includes(`:ra.${call.name}`)) yield* bareReplies(file, call, use);
+        if (indexedQueries.includes(`:ra.${call.name}`)) yield* checkReplyVariables(file, call, use);
         const { at } = use;
         if (at.kind !== 'case' || call.name.endsWith('query') || call.name === 'members') continue;
-        if (!outcomesOf(file, call, timedOut).some(({ kind, by }) => kind === 'unmatched' && by === at)) continue;
+        if (!outcomesOf(file, call, timeoutResult).some(({ kind, by }) => kind === 'unmatched' && by === at)) continue;
         yield {
           range: call.callee,
           severity: 'info',
@@ -50,12 +50,12 @@ const replyIn = (pattern: Expr, size: number): Expr | undefined => (tagOf(patter
 
 const withIndexAndTerm = ({ range }: Expr, rest = '') => [insertAt(range.start, '{_index_and_term, '), insertAt(range.end, `}${rest}`)];
 
-function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
+function* checkPairPatterns(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
   if (use.patterns.some((p) => replyIn(p, 3))) return;
   for (const pattern of use.patterns) {
     const reply = replyIn(pattern, 2);
     if (!reply) continue;
-    const isIndexed = indexed.includes(`:ra.${call.name}`);
+    const isIndexed = indexedQueries.includes(`:ra.${call.name}`);
     // Assume that a pair starting with a tuple or an ignored variable already matches `{{index, term}, reply}`.
     const [first] = tupleItems(reply, 2);
     const wrapping = isIndexed && first?.kind !== 'tuple' && !isUnderscored(first) ? withIndexAndTerm(reply, ', _leader') : undefined;
@@ -71,13 +71,13 @@ function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Fi
 }
 
 /** Reports a variable that binds `{{index, term}, reply}` but is used as if it were the reply. */
-function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
+function* checkReplyVariables(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
   for (const pattern of use.patterns) {
     const reply = replyIn(pattern, 3);
     // Once a clause matches every pair, later clauses are only fallbacks.
     if (tupleItems(reply, 2)[1]?.kind === 'variable') return;
     if (reply?.kind !== 'variable') continue;
-    const used = usesOfPattern(file, reply).some((u) => usesOfValue(file, u).some((v) => v.kind === 'operand' && !takesPart(v.by)));
+    const used = usesOfPattern(file, reply).some((u) => usesOfValue(file, u).some((v) => v.kind === 'operand' && !mayAcceptTuple(v.by)));
     if (!used) continue;
     yield {
       range: reply.range,
@@ -87,7 +87,7 @@ function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'ma
   }
 }
 
-function takesPart(by: Expr): boolean {
+function mayAcceptTuple(by: Expr): boolean {
   return (
     by.kind === 'call' && (by.name === 'elem' || by.module !== 'Kernel') && !/^(?:Enum|Map|Keyword|List|String)$/.test(by.module ?? '')
   );

@@ -4,9 +4,9 @@ import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
-import { isBefore } from '../../project/project';
+import { isDependencyOlderThan } from '../../project/project';
 
-const reads = [':ra.local_query', ':ra.leader_query'] as const;
+const staleQueryFunctions = [':ra.local_query', ':ra.leader_query'] as const;
 const commands = [':ra.process_command', ':ra.pipeline_command'] as const;
 
 export default {
@@ -15,16 +15,16 @@ export default {
   category: 'consistency',
   severity: 'info',
   strict: true,
-  triggers: { calls: [...reads] },
+  triggers: { calls: [...staleQueryFunctions] },
 
   *check(file, context) {
-    for (const read of callsTo(file, reads)) {
+    for (const read of callsTo(file, staleQueryFunctions)) {
       if (keywordValue(read.args[2], 'condition')) continue;
-      const command = decidedBy(file, read);
+      const command = findDependentCommand(file, read);
       if (!command) continue;
       yield {
         range: read.callee,
-        message: `Stale read decides a command: ${whatItAnswers(read)}. Decide in \`apply/3\`, or use \`${consistentQuery(context)}\`.`,
+        message: `Stale read decides a command: ${stalenessReason(read)}. Decide in \`apply/3\`, or use \`${consistentQuery(context)}\`.`,
         related: [{ message: 'The command is sent here.', range: command.callee }],
       };
     }
@@ -34,7 +34,7 @@ export default {
 const commandsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, commands, clause));
 
 /** Returns a later command in the same clause that contains the query's result or is conditional on it. */
-function decidedBy(file: FileFacts, read: Call): Call | undefined {
+function findDependentCommand(file: FileFacts, read: Call): Call | undefined {
   const clause = functionClauseOf(file, read);
   if (!clause) return undefined;
   return commandsIn(clause, file).find((command) => {
@@ -49,13 +49,13 @@ function comesFrom(file: FileFacts, e: Expr, read: Call): boolean {
   return dependsOn(file, e, read) || originsOf(file, e).some((origin) => origin.kind === 'remote' && origin.at === read);
 }
 
-function whatItAnswers(read: Call): string {
+function stalenessReason(read: Call): string {
   return read.name === 'local_query' ? '`:ra.local_query` can return outdated state' : '`:ra.leader_query` can reach a deposed leader';
 }
 
 /** Returns the call to recommend. Since `:ra` 3.0, the query cannot be an anonymous function. */
 function consistentQuery(context: Context): string {
-  return isBefore(context.project, 'ra', '3') === false
+  return isDependencyOlderThan(context.project, 'ra', '3') === false
     ? ':ra.consistent_query(server, {module, function, arguments})'
     : ':ra.consistent_query/2';
 }

@@ -2,7 +2,7 @@ import { functionsNamedBy } from '../../analysis/values/known-functions';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
-import { isBefore, isUnreleased, type ProjectFacts } from '../../project/project';
+import { isDependencyOlderThan, isUnreleased, type ProjectFacts } from '../../project/project';
 import { callsInProject, isScript, serverStarts } from './analysis/ra';
 import { keepRunningSuggestions, startSystemSuggestions } from './edits/ra-startup';
 
@@ -15,7 +15,7 @@ export default {
   triggers: { calls: [...serverStarts, ':ra.start/0'] },
 
   *check(file, { project }) {
-    if (isBefore(project, 'ra', '2') || isUnreleased(project, 'ra')) return;
+    if (isDependencyOlderThan(project, 'ra', '2') || isUnreleased(project, 'ra')) return;
     for (const call of callsTo(file, [':ra.start/0'])) {
       if (isScript(file.path)) continue;
       yield {

@@ -1,4 +1,4 @@
-import { outcomesOf, timedOut } from '../../analysis/solver/outcomes';
+import { outcomesOf, timeoutResult } from '../../analysis/solver/outcomes';
 import { resultsOf } from '../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
 import { everything } from '../../analysis/values/flow/parts';
@@ -22,10 +22,10 @@ export default {
     for (const call of callsTo(file, [':ra.process_command'])) {
       const all = literalCommands(file, call);
       const commands = all.filter((command) => !idIn(file, command));
-      const [command] = [...commands.filter((each) => !namesId(each)), ...commands, ...all];
+      const [command] = [...commands.filter((each) => !hasIdLikeName(each)), ...commands, ...all];
       if (!command) continue;
       const id = idIn(file, command);
-      for (const { kind, branch: clause } of outcomesOf(file, call, timedOut)) {
+      for (const { kind, branch: clause } of outcomesOf(file, call, timeoutResult)) {
         if (kind !== 'named' || !clause || clause.body.kind === 'match') continue;
         const { pattern } = clause;
         const retried = sendsAgain(file, clause.body, call);
@@ -39,9 +39,9 @@ export default {
           silencedBy: id && { message: 'The command has a unique id.', range: id.range },
           // Reassuring names only move the finding to the strict profile: they do not prove that the machine handles a duplicate command.
           strict:
-            namesId(command) ||
+            hasIdLikeName(command) ||
             (results.filter(isFailure).every(namesUnknownOutcome) &&
-              (!retried || commands.every((each) => namesId(each) || isIdempotent(each)))),
+              (!retried || commands.every((each) => hasIdLikeName(each) || isIdempotent(each)))),
           suggestions: () => unknownOutcomeSuggestions(file, results),
           ...(functionClauseOf(file, command) !== functionClauseOf(file, call) && {
             related: [{ message: 'This command has no id.', range: command.range }],
@@ -52,15 +52,16 @@ export default {
   },
 } satisfies Rule;
 
-const idName = /(?:^|_)(?:id|uuid|ref|key|token)$|^request/;
-const idMakers = new RegExp(String.raw`\.(?:make_ref|unique_integer)$|${idFunctions.source}`, 'i');
+const idNamePattern = /(?:^|_)(?:id|uuid|ref|key|token)$|^request/;
+const idGeneratorPattern = new RegExp(String.raw`\.(?:make_ref|unique_integer)$|${idFunctions.source}`, 'i');
 
-const ids: Flow<true> = { isComputed: true, limit: 200, from: (_file, e) => idMakers.test(calledName(e)) };
+const generatedIdFlow: Flow<true> = { isComputed: true, limit: 200, from: (_file, e) => idGeneratorPattern.test(calledName(e)) };
 
-const idIn = (file: FileFacts, command: Expr): Expr | undefined => traceBack(file, ids, [[command, [everything]]]).sources[0]?.at.e;
+const idIn = (file: FileFacts, command: Expr): Expr | undefined =>
+  traceBack(file, generatedIdFlow, [[command, [everything]]]).sources[0]?.at.e;
 
-const namesId = (command: Expr): boolean =>
-  [...descendants(command)].some((e) => idName.test(e.kind === 'pair' ? (atomOrTagOf(e.key) ?? '') : 'name' in e ? e.name : ''));
+const hasIdLikeName = (command: Expr): boolean =>
+  [...descendants(command)].some((e) => idNamePattern.test(e.kind === 'pair' ? (atomOrTagOf(e.key) ?? '') : 'name' in e ? e.name : ''));
 
 function isIdempotent(command: Expr): boolean {
   return /^(?:put|set|delete)(?:_|$)/.test(atomOrTagOf(command) ?? '');

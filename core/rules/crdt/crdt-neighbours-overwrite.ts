@@ -17,7 +17,8 @@ export default {
   *check(file) {
     for (const { call, crdt, neighbours } of neighboursIn(file)) {
       const [only, ...more] = neighbours?.items ?? [];
-      if (!neighbours || !only || more.length > 0 || comesOneByOne(file, crdt, false) || !comesOneByOne(file, only, true)) continue;
+      if (!neighbours || !only || more.length > 0 || variesPerIteration(file, crdt, false) || !variesPerIteration(file, only, true))
+        continue;
       yield {
         range: neighbours.range,
         message:
@@ -29,7 +30,7 @@ export default {
 } satisfies Rule;
 
 /** Whether the value depends on a loop variable or, if `events` is set, on the node in a `:nodeup` message. */
-function comesOneByOne(file: FileFacts, value: Expr, events: boolean): boolean {
+function variesPerIteration(file: FileFacts, value: Expr, events: boolean): boolean {
   const bindings = [...dependenciesOf(file, value)].flatMap((e) => bindingOf(file, e) ?? []);
   const isAdded = ({ source, at }: Binding): boolean => source.from === 'parameter' && tagOf(parentOf(file, at)) === 'nodeup';
   return bindings.some((binding) => binding.source.from === 'element' || (events && isAdded(binding)));

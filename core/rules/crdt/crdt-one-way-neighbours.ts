@@ -1,8 +1,8 @@
 import { type FileFacts, groupBy, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { localReplica, type Neighbours, neighboursIn } from './analysis/neighbours';
-import { mirrorEdits } from './edits/neighbours';
+import { localReplicaId, neighboursIn, type SetNeighboursCall } from './analysis/neighbours';
+import { mutualNeighbourEdits } from './edits/neighbours';
 
 export default {
   id: 'crdt-one-way-neighbours',
@@ -15,42 +15,42 @@ export default {
 
   *check(file) {
     const all = neighboursIn(file);
-    const received = pairsIn(file, all);
-    const byReplica = groupBy(all, (set) => localReplica(file, set.crdt));
+    const received = neighbourPairsIn(file, all);
+    const byReplica = groupBy(all, (set) => localReplicaId(file, set.crdt));
     for (const set of all) {
-      const missing = missingMirrors(file, received, set);
+      const missing = oneWayNeighbours(file, received, set);
       if (missing.length === 0) continue;
       const [from, to] = [textOf(file, set.crdt.range), missing.map((e) => `\`${textOf(file, e.range)}\``).join(' and ')];
       yield {
         range: set.call.callee,
         message: `One-way DeltaCrdt sync: \`${from}\` never receives writes made to ${to}. Set the neighbours of ${to} too.`,
-        ...mirrorEdits(file, byReplica, set, missing),
+        ...mutualNeighbourEdits(file, byReplica, set, missing),
       };
     }
   },
 } satisfies Rule;
 
 /** Wildcard id for an unknown replica. */
-const any = '?';
+const anyReplica = '?';
 
 /** Returns a `"from to"` string for each replica `from` that has `to` as a neighbour. */
-function pairsIn(file: FileFacts, all: readonly Neighbours[]): ReadonlySet<string> {
+function neighbourPairsIn(file: FileFacts, all: readonly SetNeighboursCall[]): ReadonlySet<string> {
   const pairs = new Set<string>();
   for (const { crdt, neighbours } of all) {
-    const from = localReplica(file, crdt) ?? any;
-    if (!neighbours) pairs.add(`${from} ${any}`);
-    for (const item of neighbours?.items ?? []) pairs.add(`${from} ${localReplica(file, item)}`);
+    const from = localReplicaId(file, crdt) ?? anyReplica;
+    if (!neighbours) pairs.add(`${from} ${anyReplica}`);
+    for (const item of neighbours?.items ?? []) pairs.add(`${from} ${localReplicaId(file, item)}`);
   }
   return pairs;
 }
 
 /** Returns the local neighbours that do not list this replica as a neighbour in return. */
-function missingMirrors(file: FileFacts, pairs: ReadonlySet<string>, { crdt, neighbours }: Neighbours): readonly Expr[] {
-  const self = localReplica(file, crdt);
+function oneWayNeighbours(file: FileFacts, pairs: ReadonlySet<string>, { crdt, neighbours }: SetNeighboursCall): readonly Expr[] {
+  const self = localReplicaId(file, crdt);
   if (self === undefined || !neighbours) return [];
   return neighbours.items.filter((item) => {
-    const other = localReplica(file, item);
+    const other = localReplicaId(file, item);
     if (other === undefined || other === self) return false;
-    return ![other, any].some((from) => pairs.has(`${from} ${self}`) || pairs.has(`${from} ${any}`));
+    return ![other, anyReplica].some((from) => pairs.has(`${from} ${self}`) || pairs.has(`${from} ${anyReplica}`));
   });
 }

@@ -1,14 +1,14 @@
-import { ranked } from '../../analysis/ranking';
-import { type Api, lostUpdates } from '../../analysis/stores/lost-updates';
+import { rankRaceFinding } from '../../analysis/ranking';
+import { lostUpdates, type StoreAccesses } from '../../analysis/stores/lost-updates';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, isAtom } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { counterSuggestions } from './edits/crdt-counter';
 
-const writing = ['DeltaCrdt.put', 'DeltaCrdt.merge', 'DeltaCrdt.mutate', 'DeltaCrdt.mutate_async'];
+const writeFunctions = ['DeltaCrdt.put', 'DeltaCrdt.merge', 'DeltaCrdt.mutate', 'DeltaCrdt.mutate_async'];
 
 export default {
   id: 'crdt-read-modify-write',
@@ -16,13 +16,13 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
-  triggers: { calls: writing },
+  triggers: { calls: writeFunctions },
 
   *check(file, { project }) {
     for (const { read, write } of lostUpdates(file, deltaCrdtApi(file))) {
-      if (write.call.args.slice(1).some((arg) => namesWriter(file, arg))) continue;
+      if (write.call.args.slice(1).some((arg) => containsNodeOrSelf(file, arg))) continue;
       const race = { read: read.call, write: write.call, value: write.value };
-      yield ranked(file, project, race, {
+      yield rankRaceFinding(file, project, race, {
         range: write.call.range,
         message:
           'Lost update in a CRDT: when two nodes write this key at once, only one value survives. Use a key per node, such as `{key, node()}`, and combine them on read.',
@@ -33,15 +33,17 @@ export default {
   },
 } satisfies Rule;
 
-function deltaCrdtApi(file: FileFacts): Api {
-  return callsTo(file, ['DeltaCrdt.get', 'DeltaCrdt.take', 'DeltaCrdt.to_map', 'DeltaCrdt.read', ...writing]).flatMap((call): Api => {
-    const [store, second, third] = call.args;
-    if (doesAny(call, 'reads store')) return [{ call, store }];
-    const added = isAtom(second, 'add') && third?.kind === 'list' ? third.items[1] : undefined;
-    const value = call.name === 'put' ? third : call.name === 'merge' ? second : added;
-    return value ? [{ call, store, value }] : [];
-  });
+function deltaCrdtApi(file: FileFacts): StoreAccesses {
+  return callsTo(file, ['DeltaCrdt.get', 'DeltaCrdt.take', 'DeltaCrdt.to_map', 'DeltaCrdt.read', ...writeFunctions]).flatMap(
+    (call): StoreAccesses => {
+      const [store, second, third] = call.args;
+      if (hasAnyEffect(call, 'reads store')) return [{ call, store }];
+      const added = isAtom(second, 'add') && third?.kind === 'list' ? third.items[1] : undefined;
+      const value = call.name === 'put' ? third : call.name === 'merge' ? second : added;
+      return value ? [{ call, store, value }] : [];
+    },
+  );
 }
 
-const namesWriter = (file: FileFacts, arg: Expr): boolean =>
+const containsNodeOrSelf = (file: FileFacts, arg: Expr): boolean =>
   [...descendants(definitionOf(file, arg))].some((e) => mayComeFrom(file, e, 'this-node', 'self'));

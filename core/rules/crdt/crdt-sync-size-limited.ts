@@ -4,7 +4,7 @@ import { type Expr, keywordPair, type List } from '../../elixir/ir';
 import { appendItem, makesLineTooLong, replace } from '../../lint/edits/basic';
 import { spliceArguments, suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { isBefore } from '../../project/project';
+import { isDependencyOlderThan } from '../../project/project';
 import { startsIn } from '../../project/sites';
 import type { Range } from '../../text/positions';
 
@@ -18,37 +18,39 @@ export default {
   triggers: { words: ['DeltaCrdt'] },
 
   *check(file, context) {
-    if (isBefore(context.project, 'delta_crdt', '0.5.0') || !setsNeighbours(file, context)) return;
+    if (isDependencyOlderThan(context.project, 'delta_crdt', '0.5.0') || !setsNeighbours(file, context)) return;
     for (const { module, whole, at, options } of startsIn(file)) {
-      const finding = module === 'DeltaCrdt' && limited(file, whole, at, options);
+      const finding = module === 'DeltaCrdt' && syncSizeFinding(file, whole, at, options);
       if (finding) yield finding;
     }
   },
 } satisfies Rule;
 
-const setting = 'max_sync_size: :infinite';
-const title = `Set ${setting}`;
+const unlimitedSyncOption = 'max_sync_size: :infinite';
+const title = `Set ${unlimitedSyncOption}`;
 
-function limited(file: FileFacts, start: Expr, range: Range, given: Expr): Finding | undefined {
+function syncSizeFinding(file: FileFacts, start: Expr, range: Range, given: Expr): Finding | undefined {
   const message =
     'DeltaCrdt data loss: when replicas differ in more than `max_sync_size` keys (default 200), both delete the excess keys. Set `max_sync_size: :infinite`.';
   const options = definitionOf(file, given);
   // The only argument is the CRDT module, with no options.
   if (options.kind === 'alias') {
-    const edit = start.kind === 'call' && spliceArguments(file, start, 1, 0, [setting]);
+    const edit = start.kind === 'call' && spliceArguments(file, start, 1, 0, [unlimitedSyncOption]);
     return { range, message, suggestions: () => (edit ? suggestFix(title, edit) : []) };
   }
-  if (!isWrittenOut(options)) return undefined;
+  if (!isKeywordLiteral(options)) return undefined;
   const size = keywordPair(options, 'max_sync_size')?.value;
   if (size && size.kind !== 'integer') return undefined;
-  const edit = size ? replace(size.range, ':infinite') : (appendItem(file, options, setting) ?? replace(options.range, `[${setting}]`));
+  const edit = size
+    ? replace(size.range, ':infinite')
+    : (appendItem(file, options, unlimitedSyncOption) ?? replace(options.range, `[${unlimitedSyncOption}]`));
   // Use a suggestion instead of a fix if the edit appends to options defined elsewhere, which may be shared, or if the line would need
   // wrapping.
   const isFix = (size || options === given) && !makesLineTooLong(file.text, [edit]);
   return { range, message, ...(isFix ? { fix: { title, edits: [edit] } } : { suggestions: () => suggestFix(title, edit) }) };
 }
 
-function isWrittenOut(options: Expr): options is List {
+function isKeywordLiteral(options: Expr): options is List {
   return options.kind === 'list' && !options.tail && options.items.every((item) => item.kind === 'pair');
 }
 

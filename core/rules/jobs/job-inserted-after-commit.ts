@@ -1,5 +1,5 @@
-import { callSitesIn, findIn, placeOf, searchFor } from '../../analysis/calls/call-graph';
-import { isRunBy } from '../../analysis/solver/ways';
+import { callSitesIn, defineCallSearch, findInExpr, placeOf } from '../../analysis/calls/call-graph';
+import { mayRunInside } from '../../analysis/solver/call-paths';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { capturesOf, dependenciesOf, precedes } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, functionsIn } from '../../elixir/facts';
@@ -21,8 +21,8 @@ export default {
     const code = codeAround(file, project);
     for (const { clause } of functionsIn(file).flatMap((def) => def.clauses)) {
       const seen = new Set<Call>();
-      for (const job of jobsIn(code, file, clause.body)) {
-        const row = insertedBefore(code, file, job);
+      for (const job of jobInsertsIn(code, file, clause.body)) {
+        const row = precedingRowInsert(code, file, job);
         if (!row || seen.has(row) || isInTransaction(code, file, job)) continue;
         seen.add(row);
         yield {
@@ -36,21 +36,23 @@ export default {
   },
 } satisfies Rule;
 
-const jobs = searchFor(/Oban/, (_, { calls, arity }) => /^Oban\.insert!?$/.test(calls) && arity === 1);
-const rows = searchFor(/[Rr]epo/, (_, { calls }) => /(?:^|\.)\w*Repo\.insert(?:_or_update)?!?$|^repo\.insert/.test(calls));
+const jobInsertSearch = defineCallSearch(/Oban/, (_, { calls, arity }) => /^Oban\.insert!?$/.test(calls) && arity === 1);
+const rowInsertSearch = defineCallSearch(/[Rr]epo/, (_, { calls }) =>
+  /(?:^|\.)\w*Repo\.insert(?:_or_update)?!?$|^repo\.insert/.test(calls),
+);
 
 /** Returns the calls that insert a job, directly or through a function of the project. */
-function jobsIn(code: Code, file: FileFacts, body: Expr): readonly Call[] {
-  const places = new Set(callSitesIn(file, body).flatMap((site) => (jobs(code, site, 2) ? [placeOf(site).range.end] : [])));
+function jobInsertsIn(code: Code, file: FileFacts, body: Expr): readonly Call[] {
+  const places = new Set(callSitesIn(file, body).flatMap((site) => (jobInsertSearch(code, site, 2) ? [placeOf(site).range.end] : [])));
   if (places.size === 0) return [];
   const found = callsBelow(body).filter((e) => places.has(e.callee.end));
   return found.filter((call) => !found.some((other) => other !== call && contains(call.range, other.range)));
 }
 
 /** Returns an earlier call in the same function that inserts a row on which the job's arguments depend. */
-function insertedBefore(code: Code, file: FileFacts, job: Call): Call | undefined {
+function precedingRowInsert(code: Code, file: FileFacts, job: Call): Call | undefined {
   const calls = [...dependenciesOf(file, job)].filter((e) => e.kind === 'call');
-  return calls.find((call) => precedes(file, call, job) && findIn(rows, code, file, call, 2));
+  return calls.find((call) => precedes(file, call, job) && findInExpr(rowInsertSearch, code, file, call, 2));
 }
 
 /** Whether the call may run in a transaction opened by this function or by a caller. */
@@ -58,5 +60,5 @@ function isInTransaction(code: Code, file: FileFacts, call: Call): boolean {
   const def = functionClauseOf(file, call)?.def;
   // A captured function may be called anywhere, including in a transaction.
   if (def && capturesOf(file, def).length > 0) return true;
-  return callSitesIn(file, call).some((site) => isRunBy(code, site, 'transaction'));
+  return callSitesIn(file, call).some((site) => mayRunInside(code, site, 'transaction'));
 }

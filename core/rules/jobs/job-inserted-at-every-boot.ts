@@ -21,7 +21,7 @@ export default {
     const { project } = context;
     if (!project) return;
     for (const insert of callsTo(file, ['Oban.insert', 'Oban.insert!'])) {
-      const job = insert.args.map((arg) => definitionOf(file, arg, 2)).find((arg) => mayBeThereTwice(arg, project));
+      const job = insert.args.map((arg) => definitionOf(file, arg, 2)).find((arg) => isNonUniqueJob(arg, project));
       const callback = job && startCallbackOf(file, insert, context);
       if (!callback || !runsOnEachNode(callback, project)) continue;
       yield {
@@ -34,7 +34,7 @@ export default {
 } satisfies Rule;
 
 /** Whether `job` is a `new` call on one of the project's workers, with no `unique:` option in effect. */
-function mayBeThereTwice(job: Expr, { code }: ProjectFacts): boolean {
+function isNonUniqueJob(job: Expr, { code }: ProjectFacts): boolean {
   if (job.kind !== 'call' || job.name !== 'new' || job.module === undefined) return false;
   const [, options] = job.args;
   const unique = keywordValue(options, 'unique');

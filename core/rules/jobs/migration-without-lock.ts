@@ -2,9 +2,9 @@ import { roleOf } from '../../analysis/sources/file-role';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
-import type { Context, Related, Rule } from '../../lint/rule';
+import type { Context, RelatedPlace, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
-import { evidenceOf, runsSeveral } from '../../project/evidence';
+import { clusterEvidenceOf, runsMultipleInstances } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 import { startCallbackOf } from '../../project/usage/startup';
 import type { Place } from '../../text/positions';
@@ -29,9 +29,9 @@ export default {
       (child ? [undefined] : runs).map((run) => ({ run, unlocked: newestWithoutLock(file, run, project) })).find((each) => each.unlocked) ??
       {};
     if (!unlocked) return;
-    const start = !child && run && startOf(file, run, context);
+    const start = !child && run && startupEvidenceOf(file, run, context);
     const isAtStart = child !== undefined || start !== undefined;
-    if (!isAtStart && (project.migrations.once || evidenceOf(project) !== 'signs')) return;
+    if (!isAtStart && (project.migrations.once || clusterEvidenceOf(project) !== 'signs')) return;
     const repo = constantOf(file, run?.args[0]);
     const locks = project.code.filesWith(['advisory_lock', /migration_lock|Ecto\.Migrator/]);
     const settings = project.config.filter(({ value }) => isAtom(value, 'pg_advisory_lock'));
@@ -42,7 +42,7 @@ export default {
       message: isAtStart
         ? 'Migration without a lock: two starting instances can both run it. Remove `@disable_migration_lock`; give the Repo `migration_lock: :pg_advisory_lock`.'
         : 'Migration without a lock: two instances can run it at once. Remove `@disable_migration_lock`; give the Repo `migration_lock: :pg_advisory_lock`.',
-      ...(!(isAtStart && runsSeveral(project) && locks.length === 0) && { severity: 'info' }),
+      ...(!(isAtStart && runsMultipleInstances(project) && locks.length === 0) && { severity: 'info' }),
       related: [...(start ? [start] : []), { message: 'This migration has `@disable_migration_lock true`.', ...unlocked }],
       suggestions: () => migrationLockSuggestions(project),
     };
@@ -59,7 +59,7 @@ function newestWithoutLock(file: FileFacts, run: Call | undefined, project: Proj
 }
 
 /** Finds evidence that every instance runs migrations at startup. */
-function startOf(file: FileFacts, run: Call, context: Context): Related | undefined {
+function startupEvidenceOf(file: FileFacts, run: Call, context: Context): RelatedPlace | undefined {
   const { project } = context;
   const callback = startCallbackOf(file, run, context);
   if (callback) return { message: 'This runs when an instance starts.', path: callback.path, range: callback.places.name };

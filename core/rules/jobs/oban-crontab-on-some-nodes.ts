@@ -1,7 +1,7 @@
-import { branchesOf, ingredientsOf } from '../../analysis/values/data-flow';
-import { evaluatorWhere, type Taken } from '../../analysis/values/evaluation/evaluate';
+import { branchesOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
+import { type BranchChooser, evaluatorWhere } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
-import { addToGroup, type FileFacts, moduleOf, stepsUpFrom, textOf } from '../../elixir/facts';
+import { addToGroup, ancestorPairsOf, type FileFacts, moduleOf, textOf } from '../../elixir/facts';
 import type { Call, Expr, If } from '../../elixir/ir';
 import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
@@ -19,11 +19,11 @@ export default {
   *check(file, { project }) {
     if (!isProduction(file.path)) return;
     const seen = new Set<number>();
-    for (const alternatives of rolesIn(file)) {
-      const nodes = alternatives.map((taken) => obansWhere(file, taken));
+    for (const alternatives of nodeRolesIn(file)) {
+      const nodes = alternatives.map((taken) => obanOptionsForRole(file, taken));
       for (const node of nodes) {
         for (const [name, oban] of node) {
-          const missing = nodes.flatMap((other) => missingFrom(oban, other.get(name), () => isSetElsewhere(file, project, name)));
+          const missing = nodes.flatMap((other) => missingCronEntries(oban, other.get(name), () => isSetElsewhere(file, project, name)));
           const [entry] = missing;
           if (!entry || seen.has(entry.expr.id)) continue;
           seen.add(entry.expr.id);
@@ -39,19 +39,19 @@ export default {
 } satisfies Rule;
 
 /** The options of one Oban instance for one node role: one value per `config` call, the last call first. */
-type Oban = readonly Value[];
+type ObanOptions = readonly Value[];
 
 /** Returns the cron entries of `oban` that `other` lacks, if `other` can become the leader. */
-function missingFrom(oban: Oban, other: Oban | undefined, isSetElsewhere: () => boolean): readonly Value[] {
+function missingCronEntries(oban: ObanOptions, other: ObanOptions | undefined, isSetElsewhere: () => boolean): readonly Value[] {
   const crontab = crontabOf(oban) ?? [];
   if (!other || crontab.length === 0 || !mayLead(other) || sameQueues(oban, other)) return [];
   const theirs = crontabOf(other);
   // If this file sets no plugins, those from another config file still apply.
   if (!theirs && !other.some((options) => lookUp(options, 'plugins')) && isSetElsewhere()) return [];
-  return crontab.filter((entry) => !theirs?.some((theirEntry) => theirEntry.expr === entry.expr || same(theirEntry, entry)));
+  return crontab.filter((entry) => !theirs?.some((theirEntry) => theirEntry.expr === entry.expr || areValuesEqual(theirEntry, entry)));
 }
 
-function crontabOf(oban: Oban): readonly Value[] | undefined {
+function crontabOf(oban: ObanOptions): readonly Value[] | undefined {
   for (const options of oban) {
     const crontab = lookUp(optionsOfPlugin(options, cron), 'crontab');
     if (crontab) return crontab.kind === 'list' && !crontab.open ? crontab.items : [];
@@ -59,20 +59,21 @@ function crontabOf(oban: Oban): readonly Value[] | undefined {
   return undefined;
 }
 
-const mayLead = (oban: Oban): boolean => !oban.some((options) => isOff(lookUp(options, 'peer')) || isOff(lookUp(options, 'plugins')));
+const mayLead = (oban: ObanOptions): boolean =>
+  !oban.some((options) => isOff(lookUp(options, 'peer')) || isOff(lookUp(options, 'plugins')));
 
 const isOff = (value: Value | undefined): boolean =>
   value !== undefined && value.kind !== 'list' && !(value.kind === 'module' || value.kind === 'tuple');
 
-function sameQueues(a: Oban, b: Oban): boolean {
+function sameQueues(a: ObanOptions, b: ObanOptions): boolean {
   const [left, right] = [a, b].map((oban) => oban.map((options) => lookUp(options, 'queues')).find((queues) => queues !== undefined));
-  return left === right || (left !== undefined && right !== undefined && same(left, right));
+  return left === right || (left !== undefined && right !== undefined && areValuesEqual(left, right));
 }
 
 /** Whether two config values are structurally equal. */
-function same(a: Value, b: Value): boolean {
+function areValuesEqual(a: Value, b: Value): boolean {
   if (a.kind === 'list' || a.kind === 'tuple') {
-    return b.kind === a.kind && a.items.length === b.items.length && a.items.every((item, i) => same(item, b.items[i] as Value));
+    return b.kind === a.kind && a.items.length === b.items.length && a.items.every((item, i) => areValuesEqual(item, b.items[i] as Value));
   }
   if (a.kind === 'number') return b.kind === 'number' && a.value === b.value;
   if (a.kind === 'text') return b.kind === 'text' && a.parts.join() === b.parts.join();
@@ -89,13 +90,13 @@ function isSetElsewhere(file: FileFacts, project: ProjectFacts | undefined, name
 const roleLimit = 20;
 
 /** For each condition on an environment variable, returns its alternatives. Each represents a node role by the branches that it takes. */
-function rolesIn(file: FileFacts): readonly (readonly Taken[])[] {
+function nodeRolesIn(file: FileFacts): readonly (readonly BranchChooser[])[] {
   const conditions = new Map<string, If[]>();
-  const roles: Taken[][] = [];
+  const roles: BranchChooser[][] = [];
   for (const e of file.exprs) {
-    if (e.kind === 'if' && readsVariable(file, e.condition)) {
+    if (e.kind === 'if' && readsEnvVariable(file, e.condition)) {
       addToGroup(conditions, textOf(file, e.condition.range), e);
-    } else if (e.kind === 'case' && readsVariable(file, e.subject)) {
+    } else if (e.kind === 'case' && readsEnvVariable(file, e.subject)) {
       const taking = (body: Expr) => (at: Expr) => (at === e ? body : undefined);
       roles.push(branchesOf(e).map(taking));
     }
@@ -108,13 +109,13 @@ function rolesIn(file: FileFacts): readonly (readonly Taken[])[] {
   return roles.slice(0, roleLimit);
 }
 
-const readsVariable = (file: FileFacts, condition: Expr): boolean =>
-  ingredientsOf(file, condition).some((e) => e.kind === 'call' && e.module === 'System' && /^(?:get|fetch)_env!?$/.test(e.name));
+const readsEnvVariable = (file: FileFacts, condition: Expr): boolean =>
+  dependenciesInFileOf(file, condition).some((e) => e.kind === 'call' && e.module === 'System' && /^(?:get|fetch)_env!?$/.test(e.name));
 
 /** The options of each instance of Oban, by application and key, on a node that takes these branches. */
-function obansWhere(file: FileFacts, taken: Taken): ReadonlyMap<string, Oban> {
+function obanOptionsForRole(file: FileFacts, taken: BranchChooser): ReadonlyMap<string, ObanOptions> {
   const evaluated = evaluatorWhere(file, taken);
-  const found = new Map<string, Oban>();
+  const found = new Map<string, ObanOptions>();
   for (const call of [...(file.calls.get('?.config') ?? []), ...(file.calls.get('Config.config') ?? [])]) {
     const [app, key, options] = call.args.map(evaluated);
     if (!app || !key || !options || moduleOf(file, call)?.name || !isReached(file, call, taken)) continue;
@@ -124,8 +125,8 @@ function obansWhere(file: FileFacts, taken: Taken): ReadonlyMap<string, Oban> {
   return found;
 }
 
-const isReached = (file: FileFacts, call: Call, taken: Taken): boolean =>
-  [...stepsUpFrom(file, call)].every(([above]) => {
+const isReached = (file: FileFacts, call: Call, taken: BranchChooser): boolean =>
+  [...ancestorPairsOf(file, call)].every(([above]) => {
     const branch = taken(above);
     return branch === undefined || (branch !== null && contains(branch.range, call.range));
   });

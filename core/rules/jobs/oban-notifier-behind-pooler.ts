@@ -38,11 +38,11 @@ export default {
 } satisfies Rule;
 
 /** Matches signs of a cluster that do not imply that the nodes are connected. */
-const onlyNamesNodes = /^(?:-name|RELEASE_DISTRIBUTION=name|\d+ replicas)$/;
+const nonConnectingSigns = /^(?:-name|RELEASE_DISTRIBUTION=name|\d+ replicas)$/;
 
 function alwaysConnects({ signs, code }: ProjectFacts): boolean {
   const starts = code.gather([/Supervisor/], discoveryStartsIn);
-  return signs.some(({ what }) => !onlyNamesNodes.test(what)) && (starts.length === 0 || starts.includes(true));
+  return signs.some(({ what }) => !nonConnectingSigns.test(what)) && (starts.length === 0 || starts.includes(true));
 }
 
 /** Whether a notifier other than Postgres may be in use, either set explicitly or as the engine's default. */

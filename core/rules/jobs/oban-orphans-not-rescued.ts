@@ -8,11 +8,11 @@ import type { Rule } from '../../lint/rule';
 import { isUnconditional } from '../../project/config';
 import { isInProduction } from '../../project/environment';
 import { isApplication } from '../../project/evidence';
-import { related } from '../../project/formation/problem';
+import { relatedLocation } from '../../project/formation/problem';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
 import type { Place, Range } from '../../text/positions';
 import { hasCrontab, isDisabled, isProduction, isSetting, moduleIn, type Worker, workersIn } from './analysis/oban';
-import { withLifeline } from './edits/oban';
+import { lifelineSuggestions } from './edits/oban';
 
 export default {
   id: 'oban-orphans-not-rescued',
@@ -29,11 +29,11 @@ export default {
     const production = project.config.filter(isInProduction);
     const instances = [...groupBy(production, ({ app, keys }) => `${app} ${keys[0]}`).values()];
     for (const settings of instances.filter((each) => each.some(isSetting('queues')))) {
-      const lists = holding(settings.filter(isSetting('plugins')));
+      const lists = effectiveSettings(settings.filter(isSetting('plugins')));
       const isEmpty = lists.every(({ value }) => value.kind === 'list' && value.items.length === 0);
       const isOban = settings[0]?.keys[0] === 'Oban' || settings.some(isSetting('lifeline'));
-      const range = isEmpty && isOban ? queuesIn(file, settings) : pluginsIn(file, lists, isOban);
-      const queues = settings.filter((entry) => isSetting('queues')(entry) && !isNone(entry));
+      const range = isEmpty && isOban ? queuesKeyRange(file, settings) : pluginListRange(file, lists, isOban);
+      const queues = settings.filter((entry) => isSetting('queues')(entry) && !isDisabledOrEmpty(entry));
       if (!range || queues.length === 0 || mayHaveLifeline(settings)) continue;
       const workers = project.code
         .gather([/use Oban(?:\.Pro)?\.Worker/], workersIn)
@@ -43,45 +43,49 @@ export default {
       const isUnknown = (plugin: string): boolean => !otherPlugins.test(plugin) && !project.code.defines(plugin);
       const hasUnknownPlugin = lists.some((list) => pluginsOf(list)?.some(isUnknown));
       const isInDoubt = rescues.length > 0 || hasUnknownPlugin || !queues.some(({ value }) => value.kind === 'list');
-      const matters = workers.some((worker) => worker.isUniqueForEver) || reliesOn(workers, settings);
+      const matters = workers.some((worker) => worker.isUniqueForEver) || lostJobsMatter(workers, settings);
       const rescuer = instances.find((other) => tableOf(other) === tableOf(settings) && mayHaveLifeline(other));
       yield {
         range,
         ...((isInDoubt || !matters) && { severity: 'info' as const }),
         silencedBy: [
-          ...related(isNeverStarted(project) ? queues[0] : undefined, 'The application never starts Oban.'),
-          ...related(alwaysSet(settings, 'testing', ['manual', 'inline']), 'In testing mode, Oban runs no queues.'),
-          ...related(alwaysSet(settings, 'peer', ['false']), 'This instance never leads, and only the leader rescues jobs.'),
-          ...related(rescuer?.[0], 'This instance may have Lifeline, and uses the same table.'),
-          ...related(rescues.filter(({ isCertain }) => isCertain)[0], 'The project rescues jobs itself.'),
+          ...relatedLocation(isNeverStarted(project) ? queues[0] : undefined, 'The application never starts Oban.'),
+          ...relatedLocation(settingOnAllNodes(settings, 'testing', ['manual', 'inline']), 'In testing mode, Oban runs no queues.'),
+          ...relatedLocation(
+            settingOnAllNodes(settings, 'peer', ['false']),
+            'This instance never leads, and only the leader rescues jobs.',
+          ),
+          ...relatedLocation(rescuer?.[0], 'This instance may have Lifeline, and uses the same table.'),
+          ...relatedLocation(rescues.filter(({ isCertain }) => isCertain)[0], 'The project rescues jobs itself.'),
         ][0],
         message:
           'Orphaned Oban jobs are not rescued: if a node is killed, its jobs stay `executing` forever and are never retried. Enable `Oban.Plugins.Lifeline`.',
-        suggestions: () => withLifeline(project, settings, lists, workers),
+        suggestions: () => lifelineSuggestions(project, settings, lists, workers),
       };
     }
   },
 } satisfies Rule;
 
 /** Whether lost jobs matter: several workers, or one unique worker, are not in the crontab, which would enqueue them again. */
-function reliesOn(workers: readonly Worker[], settings: readonly ConfigEntry[]): boolean {
+function lostJobsMatter(workers: readonly Worker[], settings: readonly ConfigEntry[]): boolean {
   const named = settings.filter(hasCrontab).flatMap(({ value }) => [...descendants(value)]);
   const lost = workers.filter(({ name }) => !named.some((e) => isAlias(e, name)));
   return lost.length > 1 || lost.some(({ isUnique }) => isUnique);
 }
 
-const isNone = ({ value, evaluated }: ConfigEntry): boolean => isDisabled(evaluated) || (value.kind === 'list' && value.items.length === 0);
+const isDisabledOrEmpty = ({ value, evaluated }: ConfigEntry): boolean =>
+  isDisabled(evaluated) || (value.kind === 'list' && value.items.length === 0);
 
 const mayHaveLifeline = (settings: readonly ConfigEntry[]): boolean =>
-  holding(settings.filter(isSetting('lifeline'))).some(({ evaluated }) => !isDisabled(evaluated)) ||
-  holding(settings.filter(isSetting('plugins'))).some((list) => pluginsOf(list)?.some(mayRescue) ?? list.value.kind !== 'atom');
+  effectiveSettings(settings.filter(isSetting('lifeline'))).some(({ evaluated }) => !isDisabled(evaluated)) ||
+  effectiveSettings(settings.filter(isSetting('plugins'))).some((list) => pluginsOf(list)?.some(mayRescue) ?? list.value.kind !== 'atom');
 
 /** Whether the plugin may rescue jobs. An unknown `Oban.` plugin counts, as it may be Lifeline's successor. */
 const mayRescue = (plugin: string): boolean => /^Oban\.|Lifeline$/.test(plugin) && !otherPlugins.test(plugin);
 
 /** Returns the setting `key` if it is one of `atoms` on every node. A conditional setting alone may apply to only one node role. */
-function alwaysSet(settings: readonly ConfigEntry[], key: string, atoms: readonly string[]): ConfigEntry | undefined {
-  const entries = holding(settings.filter(isSetting(key)));
+function settingOnAllNodes(settings: readonly ConfigEntry[], key: string, atoms: readonly string[]): ConfigEntry | undefined {
+  const entries = effectiveSettings(settings.filter(isSetting(key)));
   return entries.every(({ value }) => atoms.some((atom) => isAtom(value, atom))) ? entries.find(isUnconditional) : undefined;
 }
 
@@ -92,13 +96,13 @@ const isNeverStarted = (project: ProjectFacts): boolean =>
   !project.code.filesWith([/[{(]\s*Oban,|use Oban,|Oban\.(?:start_link|child_spec)/]).some(({ path }) => isProduction(path));
 
 /** Returns the range of Oban's plugin list, if it is in this file and all its plugins are known. */
-function pluginsIn(file: FileFacts, lists: readonly ConfigEntry[], isOban: boolean): Range | undefined {
-  const list = lists.find((entry) => entry.path === file.path && !isNone(entry));
+function pluginListRange(file: FileFacts, lists: readonly ConfigEntry[], isOban: boolean): Range | undefined {
+  const list = lists.find((entry) => entry.path === file.path && !isDisabledOrEmpty(entry));
   return list?.value.kind === 'list' && pluginsOf(list)?.some((each) => isOban || each.startsWith('Oban.')) ? list.value.range : undefined;
 }
 
 /** Returns the range of the first `queues:` key if it is in this file. The finding goes there when there are no plugins. */
-function queuesIn(file: FileFacts, settings: readonly ConfigEntry[]): Range | undefined {
+function queuesKeyRange(file: FileFacts, settings: readonly ConfigEntry[]): Range | undefined {
   const first = settings.find(isSetting('queues'));
   return first?.path === file.path ? first.keyRange : undefined;
 }
@@ -107,7 +111,7 @@ function queuesIn(file: FileFacts, settings: readonly ConfigEntry[]): Range | un
  * Returns the settings that may be in effect: the last unconditional one (a check of the Mix environment does not count as a condition),
  * and all later ones.
  */
-const holding = (settings: readonly ConfigEntry[]): readonly ConfigEntry[] =>
+const effectiveSettings = (settings: readonly ConfigEntry[]): readonly ConfigEntry[] =>
   settings.slice(Math.max(settings.map(isUnconditional).lastIndexOf(true), 0));
 
 /** Returns the modules in a plugin list, or undefined if any is unknown. */

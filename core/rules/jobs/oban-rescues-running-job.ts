@@ -3,7 +3,7 @@ import { lifeline } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { obanOptionsIn, optionsOfPlugin, periodOf, workersIn } from './analysis/oban';
-import { withLaterRescue } from './edits/oban';
+import { laterRescueSuggestions } from './edits/oban';
 
 const hour = 3_600_000;
 
@@ -21,27 +21,27 @@ export default {
       const options = optionsOfPlugin(oban, lifeline);
       const given = lookUp(options, 'rescue_after');
       const rescued = given ? periodOf(given) : hour;
-      const [slowest, ...others] = rescued === undefined ? [] : slowerThan(project, rescued);
+      const [slowest, ...others] = rescued === undefined ? [] : workersSlowerThan(project, rescued);
       if (!options || !slowest || rescued === undefined) continue;
       yield {
         range: (given ?? options).expr.range,
-        message: `Job can run twice: Lifeline restarts it after ${inWords(rescued)}, but \`${slowest.name}\` may run for ${inWords(slowest.milliseconds)}. Raise \`rescue_after\`.`,
+        message: `Job can run twice: Lifeline restarts it after ${formatDuration(rescued)}, but \`${slowest.name}\` may run for ${formatDuration(slowest.milliseconds)}. Raise \`rescue_after\`.`,
         related: [slowest, ...others].map(({ path, range }) => ({ message: 'The worker’s timeout.', path, range })),
-        suggestions: () => withLaterRescue(file, options.expr, given?.expr, slowest.milliseconds),
+        suggestions: () => laterRescueSuggestions(file, options.expr, given?.expr, slowest.milliseconds),
       };
     }
   },
 } satisfies Rule;
 
 /** Returns the retryable workers whose timeout exceeds `limit` (in ms), the slowest first. */
-function slowerThan({ code }: ProjectFacts, limit: number) {
+function workersSlowerThan({ code }: ProjectFacts, limit: number) {
   return code
     .gather(['Oban', 'def timeout'], workersIn)
     .flatMap(({ name, timeout, hasOneAttempt }) => (timeout && timeout.milliseconds > limit && !hasOneAttempt ? { name, ...timeout } : []))
     .sort((a, b) => b.milliseconds - a.milliseconds);
 }
 
-function inWords(milliseconds: number): string {
+function formatDuration(milliseconds: number): string {
   const minutes = milliseconds / 60_000;
   if (minutes < 1) return `${Math.round(milliseconds / 100) / 10} s`;
   return minutes < 120 ? `${Math.round(minutes)} min` : `${Math.round(minutes / 6) / 10} h`;

@@ -3,9 +3,9 @@ import { usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, isAtom, keywordValue } from '../../elixir/ir';
 import { crdtModules, mapOperations } from '../../libraries/delta-crdt';
-import { basisOf, forVersion } from '../../lint/coverage';
+import { basisOf, findingsForVersion } from '../../lint/coverage';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { isBefore } from '../../project/project';
+import { isDependencyOlderThan } from '../../project/project';
 import { startSiteOf, startsIn, startsOf } from '../../project/sites';
 import { isUnknownCrdtCall, isUnknownCrdtType } from './analysis/known-mistakes';
 import {
@@ -26,22 +26,23 @@ export default {
   hasSuggestions: true,
   triggers: { words: ['DeltaCrdt'] },
 
-  check: (file, context) => forVersion(context.project, 'delta_crdt', findingsIn(file, context)),
+  check: (file, context) => findingsForVersion(context.project, 'delta_crdt', findingsIn(file, context)),
 } satisfies Rule;
 
 function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
-  yield* types(file, context);
+  yield* checkCrdtTypes(file, context);
   for (const calls of file.calls.values()) {
     for (const call of calls) if (isUnknownCrdtCall(file, call, context)) yield unknownCall(file, call, context);
   }
   if (!mayHaveOwnTypes(file, context)) {
     for (const call of callsTo(file, ['DeltaCrdt.mutate/3', 'DeltaCrdt.mutate/4', 'DeltaCrdt.mutate_async/3']))
-      yield* operation(file, call, context);
+      yield* checkMutateOperation(file, call, context);
   }
-  for (const call of callsTo(file, ['DeltaCrdt.put', 'DeltaCrdt.merge', 'DeltaCrdt.delete', 'DeltaCrdt.drop'])) yield* answer(file, call);
+  for (const call of callsTo(file, ['DeltaCrdt.put', 'DeltaCrdt.merge', 'DeltaCrdt.delete', 'DeltaCrdt.drop']))
+    yield* checkOkMatch(file, call);
 }
 
-function* types(file: FileFacts, context: Context): Iterable<Finding> {
+function* checkCrdtTypes(file: FileFacts, context: Context): Iterable<Finding> {
   for (const start of startsIn(file).filter(({ module }) => module === 'DeltaCrdt')) {
     const type = keywordValue(start.options, 'crdt') ?? start.args[0];
     if (start.whole.kind === 'tuple' && type?.kind === 'list' && startSiteOf(file, start).isComplete)
@@ -85,9 +86,9 @@ function unknownCall(file: FileFacts, call: Call, context: Context): Finding {
 
 /** Suggests `put`, `delete` or `drop`, which exist only since `delta_crdt` 0.6. */
 const equivalentsOf = (file: FileFacts, call: Call, { project }: Context) =>
-  isBefore(project, 'delta_crdt', '0.6.0') ? [] : mutateSuggestions(file, call);
+  isDependencyOlderThan(project, 'delta_crdt', '0.6.0') ? [] : mutateSuggestions(file, call);
 
-function* operation(file: FileFacts, call: Call, context: Context): Iterable<Finding> {
+function* checkMutateOperation(file: FileFacts, call: Call, context: Context): Iterable<Finding> {
   const [crdt, op, args] = call.args;
   if (!crdt || op?.kind !== 'atom') return;
   const takes = mapOperations.get(op.value);
@@ -110,7 +111,7 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
       message: `Wrong number of arguments: \`:${op.value}\` takes ${takes === 1 ? 'a key' : 'a key and a value'}, and with ${given.length} ${given.length === 1 ? 'argument' : 'arguments'} the replica crashes. Call \`DeltaCrdt.${takes === 1 ? 'delete/2' : 'put/3'}\`.`,
       suggestions: () => equivalentsOf(file, call, context),
     };
-  } else if (given && call.name === 'mutate' && !isBefore(context.project, 'delta_crdt', '0.6.0')) {
+  } else if (given && call.name === 'mutate' && !isDependencyOlderThan(context.project, 'delta_crdt', '0.6.0')) {
     const newer = takes === 1 ? 'delete' : 'put';
     const fix = modernCallFix(file, call, newer, [crdt, ...given, ...call.args.slice(3)]);
     yield {
@@ -124,7 +125,7 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
 }
 
 /** Reports a match on `:ok` for a call that returns the CRDT. */
-function* answer(file: FileFacts, call: Call): Iterable<Finding> {
+function* checkOkMatch(file: FileFacts, call: Call): Iterable<Finding> {
   for (const use of usesOfValue(file, call)) {
     if (use.kind !== 'matched' || use.patterns.some((p) => p.kind === 'variable')) continue;
     const ok = use.patterns.find((p) => isAtom(p, 'ok'));

@@ -1,13 +1,13 @@
 import { patternsMatching } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, isAtom, tupleItems } from '../../elixir/ir';
-import { forVersion } from '../../lint/coverage';
+import { findingsForVersion } from '../../lint/coverage';
 import { insertAt } from '../../lint/edits/basic';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { isBefore, isUnreleased } from '../../project/project';
+import { isDependencyOlderThan, isUnreleased } from '../../project/project';
 import { contains } from '../../text/positions';
 import { callsWithoutSystem, isMachineConfig } from './analysis/known-mistakes';
-import { rewrittenCalls } from './edits/ra-system';
+import { systemArgumentSuggestions } from './edits/ra-system';
 
 export default {
   id: 'ra-start-cluster-signature',
@@ -28,18 +28,18 @@ export default {
     ],
   },
 
-  check: (file, context) => forVersion(context.project, 'ra', findingsIn(file, context)),
+  check: (file, context) => findingsForVersion(context.project, 'ra', findingsIn(file, context)),
 } satisfies Rule;
 
 function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
-  if (isBefore(context.project, 'ra', '2') || isUnreleased(context.project, 'ra')) return;
-  for (const { call, since } of callsWithoutSystem(file, context)) yield withoutSystem(file, call, since);
+  if (isDependencyOlderThan(context.project, 'ra', '2') || isUnreleased(context.project, 'ra')) return;
+  for (const { call, since } of callsWithoutSystem(file, context)) yield missingSystemFinding(file, call, since);
   for (const call of callsTo(file, [':ra.start_cluster/4', ':ra.start_or_restart_cluster/4', ':ra.start_or_restart_cluster/5'])) {
-    if (!isMachineConfig(file, call.args[1])) yield* wrongSize(file, call);
+    if (!isMachineConfig(file, call.args[1])) yield* checkResultTupleSize(file, call);
   }
 }
 
-function withoutSystem(file: FileFacts, call: Call, since: number): Finding {
+function missingSystemFinding(file: FileFacts, call: Call, since: number): Finding {
   // The form of `start_cluster` that takes a system has no timeout argument.
   const timed = call.name === 'start_cluster' && call.args.length === 4;
   const edits = call.parens && !call.piped && !timed ? [insertAt(call.parens.start, ':default, ')] : [];
@@ -47,11 +47,11 @@ function withoutSystem(file: FileFacts, call: Call, since: number): Finding {
     range: call.callee,
     message: `Missing system argument: since \`:ra\` ${since}.0, \`${call.name}\` raises without it. Pass \`:default\` as the first argument${timed ? ', and remove the timeout' : ''}.`,
     ...(edits.length > 0 && { fix: { title: 'Pass the default system', edits } }),
-    suggestions: () => [...rewrittenCalls(file, call, timed, edits.length > 0)],
+    suggestions: () => [...systemArgumentSuggestions(file, call, timed, edits.length > 0)],
   };
 }
 
-function* wrongSize(file: FileFacts, call: Call): Iterable<Finding> {
+function* checkResultTupleSize(file: FileFacts, call: Call): Iterable<Finding> {
   // Check only patterns within the call's parent: one further away may be meant for another branch's value.
   const parent = parentOf(file, call);
   const patterns = patternsMatching(file, call);

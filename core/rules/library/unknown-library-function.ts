@@ -1,6 +1,6 @@
-import { qualified } from '../../lint/coverage';
+import { downgradeIfUnverified } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
-import { instead, knownModules, meantFunction, type UnknownFunction, unknownFunctions } from './analysis/exports';
+import { adviceByInventedFunction, knownModules, meantFunction, type UnknownFunction, unknownFunctions } from './analysis/exports';
 import { callsWithoutSystem, isUnknownCrdtCall } from './analysis/known-mistakes';
 import { renameFix, replacementSuggestions } from './edits/replacement';
 
@@ -21,28 +21,28 @@ export default {
       const fix = renameFix(file, unknown);
       const finding = {
         range: at.kind === 'call' ? at.callee : at.range,
-        message: `Undefined function: \`${unknown.module}.${unknown.name}/${unknown.arity}\` ${reason(unknown)}.`,
+        message: `Undefined function: \`${unknown.module}.${unknown.name}/${unknown.arity}\` ${explainUnknownFunction(unknown)}.`,
         ...(fix ? { fix } : { suggestions: () => replacementSuggestions(file, unknown) }),
       };
-      yield qualified(finding, unknown.coverage, unknown.library === 'otp' ? 'Erlang/OTP' : unknown.library);
+      yield downgradeIfUnverified(finding, unknown.coverage, unknown.library === 'otp' ? 'Erlang/OTP' : unknown.library);
     }
   },
 } satisfies Rule;
 
-function reason(unknown: UnknownFunction): string {
+function explainUnknownFunction(unknown: UnknownFunction): string {
   const { module, name, exports, library, versions } = unknown;
   const [first, last] = [versions[0], versions.at(-1)];
   const where = `in ${library === 'otp' ? 'Erlang/OTP' : `\`${library}\``} ${first === last ? first : `${first} to ${last}`}`;
   const arities = exports.get(name);
   if (arities)
-    return `does not exist ${where}, so the call raises. Pass ${listed(arities)} ${arities.join() === '1' ? 'argument' : 'arguments'}`;
+    return `does not exist ${where}, so the call raises. Pass ${joinWithOr(arities)} ${arities.join() === '1' ? 'argument' : 'arguments'}`;
   const meant = meantFunction(unknown);
   const advice =
-    instead[`${module}.${name}`] ??
+    adviceByInventedFunction[`${module}.${name}`] ??
     (meant === undefined || !exports.get(meant)?.includes(unknown.arity) ? 'Check the name in the docs' : `Call \`${meant}\``);
   return `does not exist ${where}, so the call raises. ${advice}`;
 }
 
-function listed(numbers: readonly number[]): string {
+function joinWithOr(numbers: readonly number[]): string {
   return numbers.length < 2 ? numbers.join() : `${numbers.slice(0, -1).join(', ')} or ${numbers.at(-1)}`;
 }

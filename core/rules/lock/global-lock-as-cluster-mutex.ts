@@ -1,5 +1,5 @@
 import { type CallSite, callSiteOf, callSitesIn, placeOf, stepAt } from '../../analysis/calls/call-graph';
-import { lastingEffects } from '../../analysis/stores/backing';
+import { lastingEffectSearch } from '../../analysis/stores/backing';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, precedes } from '../../analysis/values/data-flow';
 import { mayComeFrom } from '../../analysis/values/origins';
@@ -19,9 +19,9 @@ export default {
   *check(file, { project }) {
     const code = codeAround(file, project);
     for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
-      if (sharesRequester(file, call, project?.code) || !asksAllVisible(file, call)) continue;
-      const at = findUnderLock(file, call, (site) => lastingEffects(code, site, 1));
-      const effect = at && lastingEffects(code, at, 1);
+      if (sharesRequester(file, call, project?.code) || !locksOnVisibleNodes(file, call)) continue;
+      const at = findUnderLock(file, call, (site) => lastingEffectSearch(code, site, 1));
+      const effect = at && lastingEffectSearch(code, at, 1);
       if (!effect) continue;
       yield {
         range: call.callee,
@@ -33,7 +33,7 @@ export default {
 } satisfies Rule;
 
 /** Whether the lock is taken on the currently connected nodes, by default or explicitly. */
-function asksAllVisible(file: FileFacts, call: Call): boolean {
+function locksOnVisibleNodes(file: FileFacts, call: Call): boolean {
   const nodes = call.args[call.name === 'trans' ? 2 : 1];
   return !nodes || mayComeFrom(file, nodes, 'nodes');
 }

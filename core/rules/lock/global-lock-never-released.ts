@@ -16,7 +16,7 @@ export default {
 
   *check(file, { project }) {
     for (const call of callsTo(file, [':global.set_lock'])) {
-      if (isLocalLock(file, call) || !decidesHere(file, call) || isInTask(file, call)) continue;
+      if (isLocalLock(file, call) || !isBranchCondition(file, call) || isInTask(file, call)) continue;
       if (!functionClauseOf(file, call) || isReleasedElsewhere(file, call, project)) continue;
       yield {
         range: call.callee,
@@ -29,7 +29,7 @@ export default {
 } satisfies Rule;
 
 /** Whether a `case` or `if` tests the call's result directly, so that the locked work is in this function. */
-function decidesHere(file: FileFacts, call: Call): boolean {
+function isBranchCondition(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
   return parent !== undefined && conditionOf(parent) === call;
 }

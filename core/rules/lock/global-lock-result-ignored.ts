@@ -21,14 +21,15 @@ export default {
   *check(file, { project }) {
     for (const call of callsTo(file, [':global.trans/4', ':global.set_lock/3'])) {
       if (numberOf(file, call.args.at(-1)) === undefined || sharesRequester(file, call, project?.code)) continue;
-      const lacks = unnoticed(file, call);
+      const lacks = unhandledFailureSuffix(file, call);
       if (lacks === undefined) continue;
       const isOptional = call.name === 'trans' && isStatement(file, call) && numberOf(file, call.args.at(-1)) === 0;
       const own = functionClauseOf(file, call)?.def;
       yield {
         range: call.callee,
         ...(isOptional && /^(?:maybe|try)_/.test(own?.name ?? '') && { severity: 'info' }),
-        ...(isOptional && /^handle_(?:info|cast|continue)$/.test(own?.name ?? '') && { silencedBy: guardAt(file, call, leftToHolder) }),
+        ...(isOptional &&
+          /^handle_(?:info|cast|continue)$/.test(own?.name ?? '') && { silencedBy: guardAt(file, call, leftToHolderMessage) }),
         message:
           call.name === 'trans'
             ? `Unhandled lock failure: when retries run out, \`:global.trans/4\` skips the function and returns \`:aborted\`${lacks}. Handle \`:aborted\`.`
@@ -40,7 +41,7 @@ export default {
 } satisfies Rule;
 
 /** If a failure to acquire the lock is unhandled, returns a suffix for the message (possibly empty). Undefined if it is handled. */
-function unnoticed(file: FileFacts, call: Call): string | undefined {
+function unhandledFailureSuffix(file: FileFacts, call: Call): string | undefined {
   if (loggedRefusalOf(file, call)) return ', but the work still runs';
   const refusal = call.name === 'trans' ? 'aborted' : 'false';
   const parent = parentOf(file, call);
@@ -58,4 +59,4 @@ function loggedRefusalOf(file: FileFacts, call: Call): Expr | undefined {
   return refused.flatMap(statementsOf).every((e) => e.kind === 'call' && e.module === 'Logger') ? refused[0] : undefined;
 }
 
-const leftToHolder = 'This callback tries once and has no caller to answer, so it leaves the work to the holder of the lock.';
+const leftToHolderMessage = 'This callback tries once and has no caller to answer, so it leaves the work to the holder of the lock.';

@@ -3,9 +3,9 @@ import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, callsBelow, tupleItems } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { hasAnyEffect } from '../../libraries/functions';
 import type { Fix, Rule } from '../../lint/rule';
-import { nameBehind } from '../../project/usage/cluster-names';
+import { traceClusterName } from '../../project/usage/cluster-names';
 import { contains } from '../../text/positions';
 import { sharesRequester } from './analysis/requesters';
 import { requesterFix, requesterSuggestions } from './edits/requester';
@@ -53,7 +53,7 @@ export default {
 function startsSingleton(file: FileFacts, { args: [, work] }: Call): boolean {
   // Ignore `Task.start_link`: it takes no name, and starts the standby when the name is already taken.
   const calls = work?.kind === 'fn' ? callsBelow(work).filter((e) => e.module !== 'Task' || e.name !== 'start_link') : [];
-  const starts = calls.filter((e) => e.name === 'start_link' || (calls.length === 1 && doesAny(e, 'starts child')));
+  const starts = calls.filter((e) => e.name === 'start_link' || (calls.length === 1 && hasAnyEffect(e, 'starts child')));
   return starts.length > 0 && starts.every((start) => hasClusterName(file, start));
 }
 
@@ -62,5 +62,5 @@ function hasClusterName(file: FileFacts, { args }: Call): boolean {
   // If the last argument is a child spec `{module, options}`, unwrap the options.
   const options = last && (tupleItems(definitionOf(file, last), 2)[1] ?? last);
   const name = options && optionsIn(file, options).get('name');
-  return name !== undefined && nameBehind(file, name)?.isConditional === false;
+  return name !== undefined && traceClusterName(file, name)?.isConditional === false;
 }

@@ -1,10 +1,10 @@
-import { functionWords, namesLease, wordsIn, wordsOf } from '../../analysis/values/name-words';
+import { functionWords, isLeaseName, wordsIn, wordsOf } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, groupBy, moduleOf, onceFor } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { expires, isSameKey, type RedisCommand, redisCommandsIn, setsOnce } from './analysis/redis';
-import { compareAndDeleteSuggestions, expirySuggestions, setOnceSuggestions } from './edits/redis';
+import { expires, isSameKey, type RedisCommand, redisCommandsIn, setsIfAbsent } from './analysis/redis';
+import { compareAndDeleteSuggestions, expirySuggestions, setIfAbsentSuggestions } from './edits/redis';
 
 export default {
   id: 'redis-lock-unsafe',
@@ -17,9 +17,9 @@ export default {
 
   *check(file, { project }) {
     const commands = redisCommandsIn(file);
-    const locks = commands.filter((command) => setsOnce(command) && isLock(file, command));
+    const locks = commands.filter((command) => setsIfAbsent(command) && isLock(file, command));
     // If the file acquires a lock with `NX`, assume that a plain `SET` only renews it.
-    if (locks.length === 0) yield* takenInTwoSteps(file, commands, project);
+    if (locks.length === 0) yield* checkThenSetFindings(file, commands, project);
     for (const lock of locks) {
       // A key that is never deleted may be a permanent "done" marker rather than a lock.
       const deleted = commands.some(
@@ -63,7 +63,7 @@ export default {
   },
 } satisfies Rule;
 
-function* takenInTwoSteps(file: FileFacts, commands: readonly RedisCommand[], project: ProjectFacts | undefined): Iterable<Finding> {
+function* checkThenSetFindings(file: FileFacts, commands: readonly RedisCommand[], project: ProjectFacts | undefined): Iterable<Finding> {
   for (const together of groupBy(commands, ({ list }) => functionClauseOf(file, list)).values()) {
     const [read, write] = together;
     if (!read || !/^(?:GET|EXISTS)$/.test(read.verb) || write?.verb !== 'SET' || expires(file, write) === undefined) continue;
@@ -74,7 +74,7 @@ function* takenInTwoSteps(file: FileFacts, commands: readonly RedisCommand[], pr
       message:
         'Check-then-set race: two nodes can both find this Redis lock free and acquire it. Use a single `SET` with `"NX"`, and check the reply.',
       related: [{ message: 'The lock is checked here.', range: read.list.range }],
-      suggestions: () => setOnceSuggestions(file, write, project),
+      suggestions: () => setIfAbsentSuggestions(file, write, project),
     };
   }
 }
@@ -83,14 +83,14 @@ function* takenInTwoSteps(file: FileFacts, commands: readonly RedisCommand[], pr
 function isLock(file: FileFacts, { key, list }: RedisCommand): boolean {
   const words = [
     ...wordsOf(key),
-    ...textIn(key),
+    ...stringWordsIn(key),
     ...functionWords(file, list),
     ...wordsIn(moduleOf(file, list)?.name.split('.').slice(-1).join('') ?? ''),
   ];
-  return words.some(namesLease);
+  return words.some(isLeaseName);
 }
 
-function textIn(e: Expr): readonly string[] {
+function stringWordsIn(e: Expr): readonly string[] {
   return [...descendants(e)].flatMap((part) =>
     part.kind === 'string' ? part.parts.flatMap((p) => (typeof p === 'string' ? wordsIn(p) : [])) : [],
   );

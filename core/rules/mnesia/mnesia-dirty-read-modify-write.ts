@@ -1,12 +1,12 @@
 import { callSiteOf } from '../../analysis/calls/call-graph';
-import { entriesOf, isOneOff, isRunByMany } from '../../analysis/processes/entry-points';
-import { ranked } from '../../analysis/ranking';
+import { entryPointsOf, isOneOff, isRunByMany } from '../../analysis/processes/entry-points';
+import { rankRaceFinding } from '../../analysis/ranking';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isAlone, rowUpdates } from './analysis/mnesia';
-import { claims } from './analysis/mnesia-claims';
+import { cannotUndoOtherUpdates, rowUpdates } from './analysis/mnesia';
+import { rowClaimsIn } from './analysis/mnesia-claims';
 import { transactionSuggestions } from './edits/mnesia-transaction';
 
 export default {
@@ -21,14 +21,14 @@ export default {
   *check(file, { project }) {
     const code = codeAround(file, project);
     const updates = rowUpdates(file);
-    const claimed = claims(code, file).filter(({ read }) => !updates.some((update) => update.read === read));
+    const claimed = rowClaimsIn(code, file).filter(({ read }) => !updates.some((update) => update.read === read));
     for (const update of [...updates, ...claimed]) {
       const { read, write, kind } = update;
       const lost = update.isClaim ? { stake: { kind: 'ownership' } as const } : { value: update.record };
       const race = { read, write, isDirty: true, ...lost };
-      yield ranked(file, project, race, {
+      yield rankRaceFinding(file, project, race, {
         range: write.range,
-        ...((isAlone(file, update, updates) || !mayRunConcurrently(code, file, write)) && { severity: 'info' as const }),
+        ...((cannotUndoOtherUpdates(file, update, updates) || !mayRunConcurrently(code, file, write)) && { severity: 'info' as const }),
         ...(update.isClaim && { about: `claim ${read.id}` }),
         message: update.isClaim
           ? 'Check-then-act race: two processes can both find the row free in a dirty read, and both claim it. Read and write in one transaction, with a write lock.'
@@ -45,5 +45,5 @@ export default {
 /** A function that nothing calls yet may get any number of callers. */
 function mayRunConcurrently(code: Code, file: FileFacts, write: Call): boolean {
   if (isRunByMany(code, file, write)) return true;
-  return !isOneOff(file, write) && entriesOf(code, callSiteOf(file, write)).some(({ kind }) => kind !== 'callback');
+  return !isOneOff(file, write) && entryPointsOf(code, callSiteOf(file, write)).some(({ kind }) => kind !== 'callback');
 }

@@ -7,7 +7,7 @@ import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { areSeveralNodes } from '../../project/sites';
 import { contains, type Range } from '../../text/positions';
-import { healsPartitions, isOn, keepsDeadCopies, type MnesiaTable, tablesIn } from './analysis/mnesia';
+import { healsPartitions, isOptionEnabled, keepsDeadCopies, type MnesiaTable, tablesIn } from './analysis/mnesia';
 import { changeMajoritySuggestions, majoritySuggestions } from './edits/mnesia-setup';
 
 export default {
@@ -53,14 +53,14 @@ function protectionOf(file: FileFacts, range: Range, project: ProjectFacts): Fin
 const changedTablesIn = (file: FileFacts): readonly string[] =>
   callsTo(file, [':mnesia.change_table_majority']).map(({ args }) => constantOf(file, args[0]) ?? '');
 
-interface Replicated {
+interface ReplicatedTable {
   readonly range: Range;
   /** Whether the table is created with disk copies. RAM-only tables are mostly caches, and a copy added later may be the only one. */
   readonly kept: boolean;
 }
 
 /** Returns the project's first replicated table, if it is in this file. */
-function firstReplicated(file: FileFacts, { code }: ProjectFacts): Replicated | undefined {
+function firstReplicated(file: FileFacts, { code }: ProjectFacts): ReplicatedTable | undefined {
   const others = code.gather([/:mnesia|Memento/], replicationIn).filter(({ path }) => path !== file.path && roleOf(path) === 'production');
   const earlier = others.filter(({ path }) => path < file.path);
   const [own] = replicationIn(file);
@@ -71,21 +71,22 @@ function firstReplicated(file: FileFacts, { code }: ProjectFacts): Replicated | 
 }
 
 function replicationIn(file: FileFacts) {
-  const mayBeProtected = tablesIn(file).some((table) => !table.options || isOn(file, table, 'majority'));
+  const mayBeProtected = tablesIn(file).some((table) => !table.options || isOptionEnabled(file, table, 'majority'));
   return [{ path: file.path, created: replicatedTable(file), added: addedCopy(file), mayBeProtected }] as const;
 }
 
 function unprotectedTables(file: FileFacts): readonly MnesiaTable[] {
-  const isExempt = (table: MnesiaTable): boolean => isOn(file, table, 'majority') || isOn(file, table, 'local_content');
+  const isExempt = (table: MnesiaTable): boolean =>
+    isOptionEnabled(file, table, 'majority') || isOptionEnabled(file, table, 'local_content');
   return tablesIn(file).filter((table) => !isExempt(table) && table.copies.some(({ value }) => areSeveralNodes(file, value)));
 }
 
-function replicatedTable(file: FileFacts): Replicated | undefined {
+function replicatedTable(file: FileFacts): ReplicatedTable | undefined {
   const copies = unprotectedTables(file)[0]?.copies.find(({ value }) => areSeveralNodes(file, value));
   return copies && { range: copies.range, kept: !isAtom(copies.key, 'ram_copies') };
 }
 
-function addedCopy(file: FileFacts): Replicated | undefined {
+function addedCopy(file: FileFacts): ReplicatedTable | undefined {
   const call = callsTo(file, [':mnesia.add_table_copy/3']).find(({ args: [table] }) => !isAtom(table, 'schema'));
   return call && { range: call.callee, kept: false };
 }

@@ -86,7 +86,7 @@ const needsSchemaOnDisc = (code: Code): boolean =>
 const schemaConversionsIn = (file: FileFacts) =>
   callsTo(file, [':mnesia.change_table_copy_type/3']).flatMap(({ args, range }) => (isAtom(args[0], 'schema') ? range : []));
 
-const starts = /^(?::mnesia\.start|Memento\.start|(?:Application|:application)\.(?:start|ensure_started|ensure_all_started))$/;
+const startFunctions = /^(?::mnesia\.start|Memento\.start|(?:Application|:application)\.(?:start|ensure_started|ensure_all_started))$/;
 
 /** The start of Mnesia before the call, in the same function, with nothing in between that may stop it. */
 function startBefore(file: FileFacts, create: Call): Call | undefined {
@@ -100,7 +100,7 @@ function startBefore(file: FileFacts, create: Call): Call | undefined {
 const startsAndStops = onceFor((clause: FunctionClause, file: FileFacts) => {
   const calls = callsIn(file, clause);
   return {
-    starts: calls.filter((call) => starts.test(`${call.module}.${call.name}`) && isMnesia(call)),
+    starts: calls.filter((call) => startFunctions.test(`${call.module}.${call.name}`) && isMnesia(call)),
     stops: calls.filter((call) => exprsRunBy(file, [call]).some((e) => e.kind === 'call' && e.name === 'stop' && isMnesia(e))),
   };
 });

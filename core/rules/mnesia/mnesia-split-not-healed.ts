@@ -2,7 +2,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import { isAtom } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
-import { healsPartitions, isOn, tablesIn } from './analysis/mnesia';
+import { healsPartitions, isOptionEnabled, tablesIn } from './analysis/mnesia';
 
 export default {
   id: 'mnesia-split-not-healed',
@@ -26,7 +26,7 @@ export default {
 
 /** The first place where a table is made to require a majority. */
 function majorityIn(file: FileFacts) {
-  const created = tablesIn(file).find((table) => isOn(file, table, 'majority'))?.created;
+  const created = tablesIn(file).find((table) => isOptionEnabled(file, table, 'majority'))?.created;
   const call = created ?? callsTo(file, [':mnesia.change_table_majority/2']).find(({ args }) => isAtom(args[1], 'true'));
   return call ? [{ path: file.path, range: call.callee }] : [];
 }

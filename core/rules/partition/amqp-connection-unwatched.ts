@@ -14,7 +14,7 @@ export default {
       const [open] = callsTo(file, namesOf('Connection.open', module), module);
       const [consume] = callsTo(file, namesOf('Basic.consume', module), module);
       if (!open || !consume) continue;
-      if (callsTo(file, watching, module).length > 0 || atomsIn(module, file).has('DOWN')) continue;
+      if (callsTo(file, monitoringFunctions, module).length > 0 || atomsIn(module, file).has('DOWN')) continue;
       yield {
         range: open.callee,
         message:
@@ -24,7 +24,7 @@ export default {
   },
 } satisfies Rule;
 
-const watching = ['Process.monitor', 'Process.link', 'Process.alive?', ':erlang.monitor', ':erlang.link'];
+const monitoringFunctions = ['Process.monitor', 'Process.link', 'Process.alive?', ':erlang.monitor', ':erlang.link'];
 
 /** Returns the possible spellings of an AMQP function. `use AMQP` adds aliases, so the prefix is then optional. */
 const namesOf = (name: string, { uses }: ModuleDef): readonly string[] =>

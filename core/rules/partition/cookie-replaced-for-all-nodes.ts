@@ -1,14 +1,22 @@
-import { callSiteOf, findIn, placeOf } from '../../analysis/calls/call-graph';
+import { callSiteOf, findInExpr, placeOf } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
 import { definitionOf } from '../../analysis/values/data-flow';
-import { namesThisNode } from '../../analysis/values/known-functions';
+import { isOwnNodeCall } from '../../analysis/values/known-functions';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { packageOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { runsAlone, runsSeveral } from '../../project/evidence';
+import { runsMultipleInstances, runsSingleInstance } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { dialElsewhere, dials, isNodeSetup, isOwnCookie, laterCalls, reachesOneNode, targetOf } from './analysis/cookies';
+import {
+  connectCallSearch,
+  findConnectElsewhere,
+  isNodeSetup,
+  isOwnCookie,
+  laterCalls,
+  reachesOneNode,
+  targetNodeOf,
+} from './analysis/cookies';
 import { cookieForOneNode } from './edits/cookie';
 
 const setters = ['Node.set_cookie', ':erlang.set_cookie'];
@@ -31,8 +39,8 @@ export default {
       const site = callSiteOf(file, call);
       if (!site || restoring.has(call) || isNodeSetup(project, site)) continue;
       const later = laterCalls(file, call);
-      const direct = later.find((each) => findIn(dials, code, file, each));
-      const dial = direct ? findIn(dials, code, file, direct) : dialElsewhere(code, site);
+      const direct = later.find((each) => findInExpr(connectCallSearch, code, file, each));
+      const dial = direct ? findInExpr(connectCallSearch, code, file, direct) : findConnectElsewhere(code, site);
       if (!dial || !reachesOneNode(code, file, call, direct, dial)) continue;
       const isRestored = later.some((each) => restoring.has(each));
       yield {
@@ -42,7 +50,7 @@ export default {
           : "Default cookie replaced to reach one node: this cluster's own nodes are rejected when they next connect. Use `Node.set_cookie(node, cookie)`.",
         ...(isRestored && { severity: 'info' as const }),
         related: [{ message: 'The other node is reached here.', ...placeOf(dial) }],
-        suggestions: () => cookieForOneNode(file, call, direct && targetOf(direct, dial)),
+        suggestions: () => cookieForOneNode(file, call, direct && targetNodeOf(direct, dial)),
       };
     }
   },
@@ -50,13 +58,13 @@ export default {
 
 function setsDefault(file: FileFacts, { args }: Call): boolean {
   const node = args.length === 2 ? definitionOf(file, args[0] as Expr) : undefined;
-  return node ? namesThisNode(node) : args.length === 1;
+  return node ? isOwnNodeCall(node) : args.length === 1;
 }
 
 /** Whether the project forms its own cluster, through node discovery or `Node.connect` in another file. */
 function hasPeers(project: ProjectFacts, path: string): boolean {
-  if (runsAlone(project)) return false;
+  if (runsSingleInstance(project)) return false;
   if (project.signs.some(({ what }) => what === 'DNS_CLUSTER_QUERY' || packageOf(what)?.discovery)) return true;
   const hasDiscovery = [...project.dependencies.keys()].some((name) => packageOf(name)?.discovery);
-  return runsSeveral(project) && (hasDiscovery || project.code.callsTo('Node.connect').some((place) => place.path !== path));
+  return runsMultipleInstances(project) && (hasDiscovery || project.code.callsTo('Node.connect').some((place) => place.path !== path));
 }

@@ -17,17 +17,17 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, connects)) {
-      if (isTruthTest(file, call) && parentOf(file, call)?.kind !== 'match') yield truthy(file, call);
-      else if (isUnread(file, call) && parentOf(file, call)?.kind !== 'match') yield dropped(call);
+      if (isTruthTest(file, call) && parentOf(file, call)?.kind !== 'match') yield truthinessFinding(file, call);
+      else if (isUnread(file, call) && parentOf(file, call)?.kind !== 'match') yield ignoredResultFinding(call);
     }
     for (const capture of ['Node.connect', ':net_kernel.connect_node'].flatMap((name) => file.captures.get(name) ?? [])) {
       const parent = parentOf(file, capture);
-      if (parent?.kind === 'call' && parent.name === 'each' && parent.module === 'Enum') yield dropped(capture);
+      if (parent?.kind === 'call' && parent.name === 'each' && parent.module === 'Enum') yield ignoredResultFinding(capture);
     }
   },
 } satisfies Rule;
 
-function truthy(file: FileFacts, call: Call): Finding {
+function truthinessFinding(file: FileFacts, call: Call): Finding {
   const parent = parentOf(file, call);
   const edit =
     parent?.kind === 'unary' ? replace(parent.range, `${textOf(file, call.range)} != true`) : insertAt(call.range.end, ' == true');
@@ -39,7 +39,7 @@ function truthy(file: FileFacts, call: Call): Finding {
   };
 }
 
-function dropped(at: Call | Capture): Finding {
+function ignoredResultFinding(at: Call | Capture): Finding {
   return {
     range: at.range,
     message: 'Connection result ignored: a wrong cookie or node name goes unnoticed. Match `true`, or handle `false` and `:ignored`.',

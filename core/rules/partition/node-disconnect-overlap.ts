@@ -14,9 +14,9 @@ export default {
   triggers: { calls },
 
   *check(file, { project }) {
-    if (project && (allowsOverlap(project) || isHidden(project) || (project.otp?.major ?? 25) < 25)) return;
+    if (project && (allowsOverlap(project) || usesHiddenConnections(project) || (project.otp?.major ?? 25) < 25)) return;
     for (const call of callsTo(file, calls)) {
-      if (modulesThatConnect(file).has(moduleOf(file, call)) || isStrategy(file, call)) continue;
+      if (modulesThatConnect(file).has(moduleOf(file, call)) || isInLibclusterStrategy(file, call)) continue;
       yield {
         range: call.callee,
         message:
@@ -35,14 +35,22 @@ function allowsOverlap(project: ProjectFacts): boolean {
 }
 
 /** Whether the project makes hidden connections, which `:global` ignores. */
-const isHidden = ({ code }: ProjectFacts): boolean => code.mayCall(':net_kernel.hidden_connect_node');
+const usesHiddenConnections = ({ code }: ProjectFacts): boolean => code.mayCall(':net_kernel.hidden_connect_node');
 
-const connecting = ['Node.connect', ':net_kernel.connect_node', ':net_kernel.hidden_connect_node', 'Node.start', ':net_kernel.start'];
+const connectOrStartFunctions = [
+  'Node.connect',
+  ':net_kernel.connect_node',
+  ':net_kernel.hidden_connect_node',
+  'Node.start',
+  ':net_kernel.start',
+];
 /** Returns the modules that open connections or start distribution. They are assumed to disconnect only their own or hidden connections. */
-const modulesThatConnect = onceFor((file: FileFacts) => new Set(callsTo(file, connecting).map((call) => moduleOf(file, call))));
+const modulesThatConnect = onceFor(
+  (file: FileFacts) => new Set(callsTo(file, connectOrStartFunctions).map((call) => moduleOf(file, call))),
+);
 
 /** Whether the call is in a libcluster strategy, whose job includes disconnecting nodes that discovery no longer lists. */
-function isStrategy(file: FileFacts, call: Call): boolean {
+function isInLibclusterStrategy(file: FileFacts, call: Call): boolean {
   const module = moduleOf(file, call);
   return module !== undefined && [...module.behaviours, ...module.uses.map((use) => use.module)].includes(strategyBehaviour);
 }

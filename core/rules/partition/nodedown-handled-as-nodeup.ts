@@ -45,29 +45,32 @@ export default {
 function copiedAddition(file: FileFacts, down: EventPattern, up: EventPattern): { readonly down: Expr; readonly up: Expr } | undefined {
   const [downClause, upClause] = [down.clause, up.clause];
   const [downNode, upNode] = [down.tuple.items[1], up.tuple.items[1]];
-  if (holderOf(file, downClause) !== holderOf(file, upClause)) return undefined;
+  if (clauseOwnerOf(file, downClause) !== clauseOwnerOf(file, upClause)) return undefined;
   if (downNode?.kind !== 'variable' || upNode?.kind !== 'variable') return undefined;
   const rename = (name: string): string => (name === downNode.name ? upNode.name : name);
   const others = [...descendants(upClause.body)];
-  const copies = takersOf(file, downClause, downNode).map((e) => ({ down: e, up: others.find((other) => alike(file, e, other, rename)) }));
-  const addition = copies.find((c) => addsTo(file, c.down, downNode.name));
+  const copies = nodeConsumersIn(file, downClause, downNode).map((e) => ({
+    down: e,
+    up: others.find((other) => isSameCode(file, e, other, rename)),
+  }));
+  const addition = copies.find((c) => addsNodeToMembers(file, c.down, downNode.name));
   return addition?.up && copies.every((c) => c.up) ? { down: addition.down, up: addition.up } : undefined;
 }
 
 /** The `receive`, `case` or function that a clause belongs to. */
-const holderOf = (file: FileFacts, clause: Clause) => parentOf(file, clause) ?? functionClauseOf(file, clause)?.def;
+const clauseOwnerOf = (file: FileFacts, clause: Clause) => parentOf(file, clause) ?? functionClauseOf(file, clause)?.def;
 
 /** Returns the calls, tuples, lists and other expressions that use the node directly, except those that only test or log it. */
-function takersOf(file: FileFacts, clause: Clause, node: Variable): readonly Expr[] {
+function nodeConsumersIn(file: FileFacts, clause: Clause, node: Variable): readonly Expr[] {
   return [...descendants(clause.body)].flatMap((e) => {
     const parent = isVariable(e, node.name) ? parentOf(file, e) : undefined;
-    if (!parent || looks(parent)) return [];
+    if (!parent || onlyTestsOrLogs(parent)) return [];
     const sum = parent.kind === 'list' ? parentOf(file, parent) : undefined;
     return sum?.kind === 'binary' && sum.operator === '++' ? [sum] : [parent];
   });
 }
 
-function looks(e: Expr): boolean {
+function onlyTestsOrLogs(e: Expr): boolean {
   if (e.kind === 'string') return true;
   if (e.kind === 'binary') return /^(?:[!=]==?|in|not in|<>)$/.test(e.operator);
   if (e.kind !== 'call') return false;
@@ -75,19 +78,19 @@ function looks(e: Expr): boolean {
 }
 
 /** Whether `e` adds the node to a hash ring or to `nodes`. A list with another name may hold the nodes that are down. */
-function addsTo(file: FileFacts, e: Expr, node: string): boolean {
+function addsNodeToMembers(file: FileFacts, e: Expr, node: string): boolean {
   if (e.kind === 'call' && e.module !== 'MapSet') return calledName(e).endsWith('Ring.add_node') && isVariable(e.args[1], node);
-  return children(e).some(isKept) && removalOf(file, e, node) !== undefined;
+  return children(e).some(isNamedNodes) && removalOf(file, e, node) !== undefined;
 }
 
-const isKept = (e: Expr | undefined): boolean => (e?.kind === 'variable' || e?.kind === 'field') && e.name === 'nodes';
+const isNamedNodes = (e: Expr | undefined): boolean => (e?.kind === 'variable' || e?.kind === 'field') && e.name === 'nodes';
 
 /** Whether two expressions are the same code after `rename` is applied to the variables of `a`. */
-function alike(file: FileFacts, a: Expr, b: Expr, rename: (name: string) => string): boolean {
+function isSameCode(file: FileFacts, a: Expr, b: Expr, rename: (name: string) => string): boolean {
   if (a.kind !== b.kind) return false;
   if (a.kind === 'variable' && b.kind === 'variable') return rename(a.name) === b.name;
   const [mine, theirs] = [children(a), children(b)];
   if (mine.length !== theirs.length) return false;
   if (mine.length === 0) return textOf(file, a.range) === textOf(file, b.range);
-  return labelOf(a) === labelOf(b) && mine.every((child, i) => alike(file, child, theirs[i] as Expr, rename));
+  return labelOf(a) === labelOf(b) && mine.every((child, i) => isSameCode(file, child, theirs[i] as Expr, rename));
 }

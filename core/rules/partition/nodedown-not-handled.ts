@@ -2,7 +2,7 @@ import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages
 import { resultsOf } from '../../analysis/values/data-flow';
 import { atomsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, calledName, callsBelow, type Expr, isVariable, tupleItems } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { hasAnyEffect } from '../../libraries/functions';
 import { raftFunctions } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { unhandledEventsOf } from './analysis/event-clauses';
@@ -21,7 +21,7 @@ export default {
     if ([...file.calls.keys()].some((name) => raftFunctions.test(name))) return;
     for (const module of file.modules) {
       const [subscription] = subscriptionsOf(file, module);
-      const up = eventPatternsOf(file, module).filter((p) => p.event === 'nodeup' && !keepsNothing(file, p));
+      const up = eventPatternsOf(file, module).filter((p) => p.event === 'nodeup' && !storesNoNodeState(file, p));
       if (!subscription || up.length === 0 || atomsIn(module, file).has('nodedown') || mayHaveHiddenClauses(module)) continue;
       if (unhandledEventsOf(file, module)?.events.includes('nodedown')) continue;
       yield {
@@ -36,15 +36,18 @@ export default {
 } satisfies Rule;
 
 /** Whether the clause only logs, reads or messages the new node, so there is nothing to clean up on `:nodedown`. */
-function keepsNothing(file: FileFacts, { tuple, clause }: EventPattern): boolean {
+function storesNoNodeState(file: FileFacts, { tuple, clause }: EventPattern): boolean {
   const states = functionClauseOf(file, tuple)?.clause.patterns.slice(1) ?? [];
   const node = tuple.items[1];
   if (node?.kind !== 'variable') return false;
   const isState = (e: Expr | undefined): boolean => e?.kind === 'variable' && states.some((state) => isVariable(state, e.name));
   const isUnchanged = resultsOf(clause.body).every((e) => isState(tupleItems(e, 2)[1]));
   const greets = ({ name, args: [to] }: Call): boolean => /^(?:send|cast)$/.test(name) && isVariable(tupleItems(to)[1], node.name);
-  return isUnchanged && callsBelow(clause.body).every((e) => reads.test(calledName(e)) || doesAny(e, 'reads rows') || greets(e));
+  return (
+    isUnchanged &&
+    callsBelow(clause.body).every((e) => statelessCallPattern.test(calledName(e)) || hasAnyEffect(e, 'reads rows') || greets(e))
+  );
 }
 
 /** Matches calls that are assumed to leave no state behind. */
-const reads = /^(?:Logger|IO|:telemetry|:logger|Process)\.|^Kernel\.(?:node|self|inspect|to_string)$|^Node\.self$/;
+const statelessCallPattern = /^(?:Logger|IO|:telemetry|:logger|Process)\.|^Kernel\.(?:node|self|inspect|to_string)$|^Node\.self$/;

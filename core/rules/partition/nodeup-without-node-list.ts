@@ -12,7 +12,7 @@ import {
   parentOf,
 } from '../../elixir/facts';
 import { calledName, type Expr, isAtom, isEmptyList, keywordValue, tupleItems } from '../../elixir/ir';
-import { nodeLists } from '../../libraries/functions';
+import { nodeListFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { eventPatternsOf, subscriptionsOf } from './analysis/node-events';
 import { startWithNodes } from './edits/nodedown';
@@ -31,8 +31,8 @@ export default {
       const [subscription] = subscriptionsOf(file, module);
       const init = findFunction(module, 'init', 1);
       if (!subscription || !init || init.clauses.length !== 1 || mayHaveHiddenClauses(module) || asksForNodes(file, module)) continue;
-      const kept = keptBy(file, module);
-      const start = kept && init.clauses[0] ? startOf(file, init.clauses[0], kept.field) : undefined;
+      const kept = findNodeAddition(file, module);
+      const start = kept && init.clauses[0] ? emptyInitialCollection(file, init.clauses[0], kept.field) : undefined;
       if (!kept || !start) continue;
       yield {
         range: start.range,
@@ -46,17 +46,17 @@ export default {
 } satisfies Rule;
 
 function asksForNodes(file: FileFacts, module: ModuleDef): boolean {
-  const asking = [...nodeLists, ':net_kernel.nodes_info', ':pg.monitor'];
+  const asking = [...nodeListFunctions, ':net_kernel.nodes_info', ':pg.monitor'];
   return ownCallsTo(file, asking, module).length > 0;
 }
 
-interface Kept {
+interface NodeAddition {
   readonly at: Expr;
   readonly field?: string;
 }
 
 /** Finds where a `:nodeup` clause adds the node to the state. `field` is undefined if the state itself is the collection. */
-function keptBy(file: FileFacts, module: ModuleDef): Kept | undefined {
+function findNodeAddition(file: FileFacts, module: ModuleDef): NodeAddition | undefined {
   for (const { tuple, clause, event } of eventPatternsOf(file, module)) {
     const node = tuple.items[1];
     const binding = event === 'nodeup' ? bindingAt(file, node) : undefined;
@@ -66,7 +66,7 @@ function keptBy(file: FileFacts, module: ModuleDef): Kept | undefined {
     for (const result of resultsOf(clause.body)) {
       const [tag, state] = tupleItems(result);
       if (!isAtom(tag, 'noreply') || !state) continue;
-      if (state.kind === 'list' || isAdding(state)) return isNode(state) ? { at: state } : undefined;
+      if (state.kind === 'list' || isMapSetPut(state)) return isNode(state) ? { at: state } : undefined;
       const pair = state.kind === 'map' && state.base ? state.pairs.find(({ value }) => isNode(value) && isCollection(value)) : undefined;
       if (pair?.key.kind === 'atom') return { at: pair, field: pair.key.value };
     }
@@ -74,11 +74,11 @@ function keptBy(file: FileFacts, module: ModuleDef): Kept | undefined {
   return undefined;
 }
 
-const isCollection = (e: Expr): boolean => e.kind === 'list' || isAdding(e) || (e.kind === 'binary' && e.operator === '++');
-const isAdding = (e: Expr): boolean => e.kind === 'call' && calledName(e) === 'MapSet.put';
+const isCollection = (e: Expr): boolean => e.kind === 'list' || isMapSetPut(e) || (e.kind === 'binary' && e.operator === '++');
+const isMapSetPut = (e: Expr): boolean => e.kind === 'call' && calledName(e) === 'MapSet.put';
 
 /** Returns the empty collection that `init/1` starts with. Undefined if the state uses a local function, which may list the nodes. */
-function startOf(file: FileFacts, init: FunctionClause, field: string | undefined): Expr | undefined {
+function emptyInitialCollection(file: FileFacts, init: FunctionClause, field: string | undefined): Expr | undefined {
   const [result, other] = resultsOf(init.clause.body);
   const state = tupleItems(result, 2)[1];
   if (!state || other) return undefined;

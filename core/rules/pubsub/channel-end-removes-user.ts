@@ -1,13 +1,13 @@
-import { type Callee, calleeOf, described, perFunction } from '../../analysis/summaries/descriptions';
+import { type Callee, calleeOf, lookUpDescription, perFunction } from '../../analysis/summaries/descriptions';
 import { bindingOf } from '../../analysis/values/bindings';
 import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { isLogged } from '../../analysis/values/logging';
-import { namesProcess } from '../../analysis/values/name-words';
+import { isPidOrRefName } from '../../analysis/values/name-words';
 import { mayComeFrom, type Origin, originsOf } from '../../analysis/values/origins';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
-import { step } from '../../elixir/step-budget';
-import { doesAny } from '../../libraries/functions';
+import { countSteps } from '../../elixir/step-budget';
+import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
@@ -25,11 +25,11 @@ export default {
       const end = module.functions.find(({ callback }) => callback === 'Phoenix.Channel.terminate/2');
       for (const clause of end?.clauses ?? []) {
         for (const call of callsIn(file, clause)) {
-          const removal = isOfConnection(file, call) ? undefined : removalBy(project, file, leadsOf(file, call));
+          const removal = identifiesConnection(file, call) ? undefined : findRemoval(project, file, removalsOrCalleesOf(file, call));
           if (!removal) continue;
           yield {
             range: call.callee,
-            ...(namesGiven(call).some(namesProcess) && { severity: 'info' }),
+            ...(argumentNames(call).some(isPidOrRefName) && { severity: 'info' }),
             message:
               "Reconnect race: when the old channel terminates, it removes the entry of the user's new connection or second tab. Store the pid, and remove only on a match.",
             related: [{ message: 'The entry is removed here, whichever connection added it.', ...removal }],
@@ -41,61 +41,65 @@ export default {
   },
 } satisfies Rule;
 
-const partsGiven = (call: Call): readonly Expr[] => call.args.flatMap((arg) => [...descendants(arg)]);
+const argumentExprs = (call: Call): readonly Expr[] => call.args.flatMap((arg) => [...descendants(arg)]);
 
-const namesGiven = (call: Call): readonly string[] =>
-  partsGiven(call).flatMap((e) =>
+const argumentNames = (call: Call): readonly string[] =>
+  argumentExprs(call).flatMap((e) =>
     e.kind === 'field' || e.kind === 'variable' ? e.name : e.kind === 'access' && e.key.kind === 'atom' ? e.key.value : [],
   );
 
 /** Fields of `Phoenix.Socket` that differ in each connection. */
-const ofSocket: ReadonlySet<string> = new Set(['channel_pid', 'transport_pid', 'join_ref']);
+const perConnectionSocketFields: ReadonlySet<string> = new Set(['channel_pid', 'transport_pid', 'join_ref']);
 
 /** Whether an argument distinguishes this connection from the user's other connections. */
-const isOfConnection = (file: FileFacts, call: Call): boolean =>
-  partsGiven(call).some((e) => mayComeFrom(file, e, 'self')) ||
-  namesGiven(call).some((name) => ofSocket.has(name) || ofConnection(file).has(name));
+const identifiesConnection = (file: FileFacts, call: Call): boolean =>
+  argumentExprs(call).some((e) => mayComeFrom(file, e, 'self')) ||
+  argumentNames(call).some((name) => perConnectionSocketFields.has(name) || perConnectionAssigns(file).has(name));
 
 /** Whether the value may be generated anew for each connection, as in `assign(socket, :window, Ecto.UUID.generate())`. */
-const isMade = ({ kind }: Origin): boolean => kind === 'call' || kind === 'self' || kind === 'reference';
+const isGeneratedValue = ({ kind }: Origin): boolean => kind === 'call' || kind === 'self' || kind === 'reference';
 
 /** Returns the keys of the socket assigns that hold a per-connection value. */
-const ofConnection = onceFor((file: FileFacts): ReadonlySet<string> => {
+const perConnectionAssigns = onceFor((file: FileFacts): ReadonlySet<string> => {
   const pairs = callsTo(file, ['Phoenix.Socket.assign', '?.assign']).flatMap(({ args: [, key, value] }) =>
     key && value ? { key, value } : pairsOf(key),
   );
-  return new Set(pairs.flatMap(({ key, value }) => (key.kind === 'atom' && originsOf(file, value).some(isMade) ? key.value : [])));
+  return new Set(
+    pairs.flatMap(({ key, value }) => (key.kind === 'atom' && originsOf(file, value).some(isGeneratedValue) ? key.value : [])),
+  );
 });
 
 /** The maximum call depth followed from `terminate/2` to the removal. */
-const depth = 4;
+const maxCallDepth = 4;
 
 /**
  * Either the location of a removal from shared state, or a callee to search next. With `tag`, the callee is the server clauses that handle
  * that message.
  */
-type Lead = Place | (Callee & { readonly tag?: string });
+type RemovalOrCallee = Place | (Callee & { readonly tag?: string });
 
-function removalBy(project: ProjectFacts, file: FileFacts, leads: readonly Lead[], hops = depth): Place | undefined {
+function findRemoval(project: ProjectFacts, file: FileFacts, leads: readonly RemovalOrCallee[], hops = maxCallDepth): Place | undefined {
   for (const lead of leads) {
-    step();
+    countSteps();
     if ('range' in lead) return lead;
     const found = lead.tag
-      ? described(file, project.code, lead, serverRemovalsIn)?.find(({ tag }) => tag === lead.tag)?.removal
-      : hops > 1 && removalBy(project, file, described(file, project.code, lead, leadsIn) ?? [], hops - 1);
+      ? lookUpDescription(file, project.code, lead, serverRemovalsIn)?.find(({ tag }) => tag === lead.tag)?.removal
+      : hops > 1 && findRemoval(project, file, lookUpDescription(file, project.code, lead, removalsOrCalleesIn) ?? [], hops - 1);
     if (found) return found;
   }
   return undefined;
 }
 
-const leadsIn = (file: FileFacts) =>
+const removalsOrCalleesIn = (file: FileFacts) =>
   perFunction(file, ({ clauses }) => {
     const calls = clauses.flatMap((clause) => callsIn(file, clause));
-    return calls.some((call) => !isLogged(file, call) && isOfConnection(file, call)) ? [] : calls.flatMap((call) => leadsOf(file, call));
+    return calls.some((call) => !isLogged(file, call) && identifiesConnection(file, call))
+      ? []
+      : calls.flatMap((call) => removalsOrCalleesOf(file, call));
   });
 
-function leadsOf(file: FileFacts, call: Call): readonly Lead[] {
-  if (isCounted(file, call)) return [];
+function removalsOrCalleesOf(file: FileFacts, call: Call): readonly RemovalOrCallee[] {
+  if (isGuardedByComparison(file, call)) return [];
   if (deletesKey(call) && call.args.length > 1) return [{ path: file.path, range: call.range }];
   if (call.module !== 'GenServer') return [calleeOf(call)];
   // The server is the module given as the first argument, or else the module that contains this client function.
@@ -116,38 +120,38 @@ const serverRemovalsIn = (file: FileFacts) =>
     }),
   );
 
-const removing = /^(?:(?:Map|MapSet|Keyword|List)\.(?:delete|pop|drop)|(?:Enum|Map)\.reject)$/;
+const removalFunctions = /^(?:(?:Map|MapSet|Keyword|List)\.(?:delete|pop|drop)|(?:Enum|Map)\.reject)$/;
 
-const deletesKey = (call: Call): boolean => (call.module === ':ets' && call.name === 'delete') || doesAny(call, 'deletes from store');
+const deletesKey = (call: Call): boolean => (call.module === ':ets' && call.name === 'delete') || hasAnyEffect(call, 'deletes from store');
 
 /** Finds where a server clause removes a key taken from its message, directly or in a function of the same file. */
 function removalIn(file: FileFacts, { clause }: FunctionClause): Place | undefined {
-  const isOther = (e: Expr) => e.kind === 'call' && (isCounted(file, e) || !isTold(file, e));
+  const isOther = (e: Expr) => e.kind === 'call' && (isGuardedByComparison(file, e) || !usesMessageOrParameter(file, e));
   const calls = exprsRunBy(file, [clause], isOther).filter((e) => e.kind === 'call');
-  const removals = calls.filter((call) => deletesKey(call) || removing.test(calledName(call)));
-  const call = removals.find(({ args }) => args.slice(1).some((arg) => isTold(file, arg)));
+  const removals = calls.filter((call) => deletesKey(call) || removalFunctions.test(calledName(call)));
+  const call = removals.find(({ args }) => args.slice(1).some((arg) => usesMessageOrParameter(file, arg)));
   return call && { path: file.path, range: call.range };
 }
 
 /** Whether `e` uses the callback's message, or any parameter of a helper function. */
-const isTold = (file: FileFacts, e: Expr): boolean =>
+const usesMessageOrParameter = (file: FileFacts, e: Expr): boolean =>
   [...descendants(e)].some((part) => {
     const source = bindingOf(file, part)?.source;
     return source?.from === 'parameter' && (source.clause.def.callback === undefined || source.index === 0);
   });
 
 /** Whether the call is guarded by a comparison, such as of the remaining connection count or of the entry's owner. */
-function isCounted(file: FileFacts, call: Call): boolean {
+function isGuardedByComparison(file: FileFacts, call: Call): boolean {
   const asked = [...branchesAround(file, call)].flatMap(({ branch, within }) => {
     if (branch.kind === 'if') return branch.condition;
     return within.kind === 'clause' ? [...within.patterns, ...(within.guard ? [within.guard] : [])] : [];
   });
   const compares = (e: Expr): boolean => e.kind === 'integer' || (e.kind === 'binary' && /^(?:[=!]==?|[<>]=?)$/.test(e.operator));
-  return asked.some((e) => [...descendants(e)].some(compares)) || isLeftEmpty(file, call);
+  return asked.some((e) => [...descendants(e)].some(compares)) || runsOnlyIfEmpty(file, call);
 }
 
 /** Whether another clause of an enclosing `case` matches `[_ | _]`, so that the call runs only for an empty list. */
-function isLeftEmpty(file: FileFacts, call: Call): boolean {
+function runsOnlyIfEmpty(file: FileFacts, call: Call): boolean {
   const takesSome = (pattern: Expr): boolean => [...descendants(pattern)].some((e) => e.kind === 'list' && e.tail);
   return [...branchesAround(file, call)].some(
     ({ branch, within }) => branch.kind === 'case' && branch.clauses.some((other) => other !== within && other.patterns.some(takesSome)),

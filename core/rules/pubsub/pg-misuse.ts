@@ -6,14 +6,14 @@ import { libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import type { ProjectFacts } from '../../project/project';
-import { lookupOf, tellsNodesApart } from '../../project/usage/cluster-names';
+import { checksNodeOfPid, lookupOf } from '../../project/usage/cluster-names';
 import { migrationSuggestions, onOwnNodeSuggestions, scopeSuggestions } from './edits/pg';
 
-const pg2 = ['create', 'delete', 'join', 'leave', 'get_members', 'get_local_members', 'get_closest_pid', 'which_groups'].map(
+const pg2Functions = ['create', 'delete', 'join', 'leave', 'get_members', 'get_local_members', 'get_closest_pid', 'which_groups'].map(
   (name) => `:pg2.${name}`,
 );
 /** Functions of `:pg` without a scope: they use the default one. */
-const unscoped = [
+const defaultScopeFunctions = [
   ':pg.join/2',
   ':pg.leave/2',
   ':pg.get_members/1',
@@ -33,12 +33,13 @@ export default {
 
   *check(file, context) {
     const { project } = context;
-    const old = supportsBoth(file, context) ? [] : callsTo(file, pg2);
+    const old = supportsOldOtp(file, context) ? [] : callsTo(file, pg2Functions);
     const suggestions = () =>
       old.length > 0 ? migrationSuggestions(file, old, project && !startsScope(project) ? project : undefined) : [];
-    for (const call of old) yield { ...removed(call), suggestions };
-    for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3'])) yield* foreignPid(file, call, project);
-    const [first] = callsTo(file, unscoped);
+    for (const call of old) yield { ...pg2RemovedFinding(call), suggestions };
+    for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3']))
+      yield* remotePidFindings(file, call, project);
+    const [first] = callsTo(file, defaultScopeFunctions);
     if (first && project && !startsScope(project)) {
       yield {
         range: first.callee,
@@ -52,7 +53,7 @@ export default {
   },
 } satisfies Rule;
 
-function supportsBoth(file: FileFacts, { project }: Context): boolean {
+function supportsOldOtp(file: FileFacts, { project }: Context): boolean {
   if ((project?.otp?.major ?? 24) < 24) return true;
   const usesNew = [...file.calls.keys(), ...file.captures.keys()].some((name) => name.startsWith(':pg.'));
   return (
@@ -63,7 +64,7 @@ function supportsBoth(file: FileFacts, { project }: Context): boolean {
   );
 }
 
-function removed(call: Call): Finding {
+function pg2RemovedFinding(call: Call): Finding {
   return {
     range: call.callee,
     message:
@@ -74,11 +75,11 @@ function removed(call: Call): Finding {
   };
 }
 
-function* foreignPid(file: FileFacts, call: Call, project: ProjectFacts | undefined): Iterable<Finding> {
+function* remotePidFindings(file: FileFacts, call: Call, project: ProjectFacts | undefined): Iterable<Finding> {
   const pid = call.args.at(-1);
   if (!pid) return;
   const origins = originsOf(file, pid);
-  if (!allOrigins(origins, (origin) => isOnAnotherNode(file, origin)) || tellsNodesApart(file, call)) return;
+  if (!allOrigins(origins, (origin) => isOnAnotherNode(file, origin)) || checksNodeOfPid(file, call)) return;
   const { name } = call;
   const areMembers = origins.some(({ kind }) => kind === 'nodes');
   yield {

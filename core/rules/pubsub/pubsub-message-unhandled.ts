@@ -1,16 +1,24 @@
 import { type CallSite, placeOf } from '../../analysis/calls/call-graph';
-import { isRun } from '../../analysis/processes/reachability';
+import { mayBeReachable } from '../../analysis/processes/reachability';
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { lastPart } from '../../analysis/sources/project-sources';
 import type { Code } from '../../analysis/summaries/project-code';
 import type { ModuleSummary, Summary } from '../../analysis/summaries/summary';
-import { overlap, type Shape, shapeOfPattern } from '../../analysis/values/pattern-matching';
+import { type Shape, shapeOfPattern, shapesOverlap } from '../../analysis/values/pattern-matching';
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
 import { findFunction, isProcess } from '../../elixir/facts';
-import type { Finding, Related, Rule, Suggestion } from '../../lint/rule';
-import { evidenceOf, isApplication } from '../../project/evidence';
+import type { Finding, RelatedPlace, Rule, Suggestion } from '../../lint/rule';
+import { clusterEvidenceOf, isApplication } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { broadcastsTo, isNearMiss, type Message, mayReach, shapeOfMessage, shown, subscriptionsOf } from './analysis/broadcasts';
+import {
+  broadcastsTo,
+  formatMessage,
+  isNearMiss,
+  type Message,
+  mayShareServer,
+  shapeOfMessage,
+  subscriptionsOf,
+} from './analysis/broadcasts';
 import { clauseSuggestions } from './edits/pubsub-subscriber';
 
 export default {
@@ -27,11 +35,11 @@ export default {
       const range = findFunction(module, 'handle_info', 2)?.nameRange;
       if (!range) continue;
       const listener = listenerOf(file, module);
-      const missed = missedBy(listener, project, project);
+      const missed = unhandledMessagesOf(listener, project, project);
       if (missed.length > 0) {
-        yield { range, ...unhandled(file, module, project, missed) };
-      } else if (previous && evidenceOf(project) === 'signs') {
-        const finding = betweenVersions(listener, project, previous, (messages) => clauseSuggestions(file, module, messages));
+        yield { range, ...unhandledFinding(file, module, project, missed) };
+      } else if (previous && clusterEvidenceOf(project) === 'signs') {
+        const finding = rollingDeployFinding(listener, project, previous, (messages) => clauseSuggestions(file, module, messages));
         // Only `info` for a LiveView: it remounts automatically, and the problem ends with the deploy.
         if (finding) yield { range, ...finding, ...(module.behaviours.includes('Phoenix.LiveView') && { severity: 'info' as const }) };
       }
@@ -39,7 +47,12 @@ export default {
   },
 } satisfies Rule;
 
-function unhandled(file: FileFacts, module: ModuleDef, project: ProjectFacts, missed: readonly Missed[]): Omit<Finding, 'range'> {
+function unhandledFinding(
+  file: FileFacts,
+  module: ModuleDef,
+  project: ProjectFacts,
+  missed: readonly UnhandledMessage[],
+): Omit<Finding, 'range'> {
   const patterns = findFunction(module, 'handle_info', 2)?.clauses.flatMap(({ clause }) => clause.patterns[0] ?? []) ?? [];
   const nearMisses = missed.flatMap(({ what, message }) =>
     patterns
@@ -48,10 +61,10 @@ function unhandled(file: FileFacts, module: ModuleDef, project: ProjectFacts, mi
   );
   const subscribed = missed.slice(0, 1).map(({ subscription }) => ({ message: 'The process subscribes here.', ...placeOf(subscription) }));
   const messages = missed.map(({ message }) => message);
-  const remedy = nearMisses.length > 0 ? 'Make a `handle_info` clause match' : 'Add a `handle_info` clause for';
+  const advice = nearMisses.length > 0 ? 'Make a `handle_info` clause match' : 'Add a `handle_info` clause for';
   return {
     ...((isUnrouted(module, project.code) || filesWithHooks(module.behaviours, project.code).length > 0) && { severity: 'info' }),
-    message: `Unhandled broadcast: this subscriber crashes with \`FunctionClauseError\`. ${remedy} ${listed(missed)}.`,
+    message: `Unhandled broadcast: this subscriber crashes with \`FunctionClauseError\`. ${advice} ${formatMessageList(missed)}.`,
     related: [...missed.map(broadcastOf), ...nearMisses, ...subscribed],
     // No suggestion for a near miss: a clause that ignores the message would hide the mistake in the existing one.
     suggestions: () => (nearMisses.length > 0 ? [] : clauseSuggestions(file, module, messages)),
@@ -66,7 +79,7 @@ const isUnrouted = ({ name, behaviours }: ModuleDef, code: Code): boolean =>
   code.filesWith(['pipe_through', lastPart(name)]).length === 0 &&
   !code.isNamedElsewhere(name);
 
-function betweenVersions(
+function rollingDeployFinding(
   listener: Listener,
   project: ProjectFacts,
   previous: ProjectFacts,
@@ -74,17 +87,17 @@ function betweenVersions(
 ): Omit<Finding, 'range'> | undefined {
   const old = previous.code.gatherAt(listener.name, listenersIn).find(({ name }) => name === listener.name);
   if (!old) return undefined;
-  const before = missedBy(old, previous, previous);
-  const isNew = ({ what }: Missed): boolean => !before.some((other) => other.what === what);
-  const added = missedBy(old, previous, project).filter(isNew);
+  const before = unhandledMessagesOf(old, previous, previous);
+  const isNew = ({ what }: UnhandledMessage): boolean => !before.some((other) => other.what === what);
+  const added = unhandledMessagesOf(old, previous, project).filter(isNew);
   if (added.length > 0) {
-    const message = `Unhandled broadcast in a rolling deploy: the old version of this process crashes on ${listed(added)}. Deploy the clause before the broadcast.`;
+    const message = `Unhandled broadcast in a rolling deploy: the old version of this process crashes on ${formatMessageList(added)}. Deploy the clause before the broadcast.`;
     return { message, related: added.map(broadcastOf) };
   }
-  const dropped = missedBy(listener, project, previous).filter(isNew);
+  const dropped = unhandledMessagesOf(listener, project, previous).filter(isNew);
   if (dropped.length === 0) return undefined;
   return {
-    message: `Unhandled broadcast in a rolling deploy: old nodes still send ${listed(dropped)}, which crashes this process. Keep the clause for one more release.`,
+    message: `Unhandled broadcast in a rolling deploy: old nodes still send ${formatMessageList(dropped)}, which crashes this process. Keep the clause for one more release.`,
     suggestions: () => clausesFor(dropped.map(({ message }) => message)),
   };
 }
@@ -104,7 +117,7 @@ function listenerOf({ path, broken }: FileFacts, module: ModuleDef): Listener {
   return { name: module.name, path, clauses: isSafe || clauses?.includes(undefined) ? undefined : clauses };
 }
 
-interface Missed {
+interface UnhandledMessage {
   readonly what: string;
   readonly message: Message;
   readonly at: CallSite;
@@ -115,28 +128,28 @@ interface Missed {
  * Returns the messages broadcast in `sending` that the listener in `own` subscribes to but has no clause for. The two may be different
  * versions of one project.
  */
-function missedBy({ name, path, clauses }: Listener, own: ProjectFacts, sending: ProjectFacts): readonly Missed[] {
+function unhandledMessagesOf({ name, path, clauses }: Listener, own: ProjectFacts, sending: ProjectFacts): readonly UnhandledMessage[] {
   const module = clauses && own.code.moduleNamed(name);
   if (!module || mayHaveHiddenClauses(module, own.code) || hasHooks(module, own.code)) return [];
-  const missed = new Map<string, Missed>();
+  const missed = new Map<string, UnhandledMessage>();
   const callbacks = own.code.functionsOf(name).filter((fn) => fn.path === path && fn.callback !== undefined);
   for (const subscription of callbacks.flatMap((fn) => [...subscriptionsOf(own.code, fn)])) {
-    for (const { message, at } of broadcastsTo(sending.code, subscription.topic).filter((one) => mayReach(one, subscription))) {
-      const what = shown(message);
+    for (const { message, at } of broadcastsTo(sending.code, subscription.topic).filter((one) => mayShareServer(one, subscription))) {
+      const what = formatMessage(message);
       // A channel forwards endpoint broadcasts to its client or to `handle_out/3`, not to `handle_info/2`.
       const isSentOn = 'event' in message && module.behaviours.includes('Phoenix.Channel');
-      if (isSentOn || missed.has(what) || clauses.some((pattern) => overlap(pattern, shapeOfMessage(message)))) continue;
-      if (!isApplication(sending) || isRun(sending.code, at.function))
+      if (isSentOn || missed.has(what) || clauses.some((pattern) => shapesOverlap(pattern, shapeOfMessage(message)))) continue;
+      if (!isApplication(sending) || mayBeReachable(sending.code, at.function))
         missed.set(what, { what, message, at, subscription: subscription.at });
     }
   }
   return [...missed.values()];
 }
 
-const listed = (missed: readonly Missed[]): string =>
+const formatMessageList = (missed: readonly UnhandledMessage[]): string =>
   missed.length > 2 ? `${missed[0]?.what} and ${missed.length - 1} others` : missed.map(({ what }) => what).join(' and ');
 
-const broadcastOf = ({ what, at }: Missed): Related => ({ message: `${what} is broadcast here.`, ...placeOf(at) });
+const broadcastOf = ({ what, at }: UnhandledMessage): RelatedPlace => ({ message: `${what} is broadcast here.`, ...placeOf(at) });
 
 const filesWithHooks = (behaviours: readonly string[], code: Code): ReturnType<Code['filesWith']> =>
   behaviours.includes('Phoenix.LiveView') ? code.filesWith(['attach_hook', ':handle_info']) : [];

@@ -1,19 +1,19 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { namesThisNode } from '../../analysis/values/known-functions';
+import { isOwnNodeCall } from '../../analysis/values/known-functions';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { calledName, type Expr, isAlias, isAtom, keywordValue, valueOfPair } from '../../elixir/ir';
 import { redisAdapter } from '../../libraries/phoenix-pubsub';
 import type { Finding, Rule } from '../../lint/rule';
 import { runsInProduction } from '../../project/environment';
-import { runsAlone, runsSeveral } from '../../project/evidence';
-import { writtenOf } from '../../project/formation/discovery-sites';
+import { runsMultipleInstances, runsSingleInstance } from '../../project/evidence';
+import { symbolicValueOf } from '../../project/formation/discovery-sites';
 import { nodesOf } from '../../project/formation/formation';
-import { type Node, resolve } from '../../project/formation/node';
-import { hasSeveral, isOneOff, related as relatedAt } from '../../project/formation/problem';
+import { type Node, resolveSymbolicValue } from '../../project/formation/node';
+import { hasSeveralReplicas, isOneOff, relatedLocation as relatedAt } from '../../project/formation/problem';
 import { literalOf } from '../../project/platforms/values';
-import { isBefore, type ProjectFacts } from '../../project/project';
+import { isDependencyOlderThan, type ProjectFacts } from '../../project/project';
 import { startsIn } from '../../project/sites';
 
 export default {
@@ -24,7 +24,10 @@ export default {
   triggers: { words: ['PubSub'], pattern: [/Redis/, /adapter/] },
 
   *check(file, { project }) {
-    if (isBefore(project, redisAdapter.package, redisAdapter.filtersByNameSince) || !/^(?:production|setting)$/.test(roleOf(file.path)))
+    if (
+      isDependencyOlderThan(project, redisAdapter.package, redisAdapter.filtersByNameSince) ||
+      !/^(?:production|setting)$/.test(roleOf(file.path))
+    )
       return;
     const starts = new Map(startsIn(file).map((start) => [optionsIn(file, start.options).get('adapter'), start]));
     for (const pair of file.exprs) {
@@ -36,24 +39,28 @@ export default {
       // If this list is not the complete options, `node_name` may be added elsewhere.
       const isWhole = start !== undefined && definitionOf(file, start.options) === list && !list.tail;
       if (!given && !isWhole && (project?.code.mentions('node_name') ?? true)) continue;
-      const finding = sharedName(file, given, project);
+      const finding = sharedNameFinding(file, given, project);
       if (finding) yield { ...finding, range: (given ?? pair).range };
     }
   },
 } satisfies Rule;
 
 /** Whether `node_name` is absent, `nil`, or set to its default, the node's own name. */
-function isOwnName(file: FileFacts, given: Expr | undefined): boolean {
+function isDefaultNodeName(file: FileFacts, given: Expr | undefined): boolean {
   const value = given && definitionOf(file, given);
-  if (value?.kind === 'call' && value.name === 'to_string') return isOwnName(file, value.args[0]);
-  return !value || isAtom(value, 'nil') || (namesThisNode(value) && !calledName(value).startsWith(':'));
+  if (value?.kind === 'call' && value.name === 'to_string') return isDefaultNodeName(file, value.args[0]);
+  return !value || isAtom(value, 'nil') || (isOwnNodeCall(value) && !calledName(value).startsWith(':'));
 }
 
-function sharedName(file: FileFacts, given: Expr | undefined, project: ProjectFacts | undefined): Omit<Finding, 'range'> | undefined {
-  const written = given && !isOwnName(file, given) ? writtenOf(evaluate(file, given)) : undefined;
+function sharedNameFinding(
+  file: FileFacts,
+  given: Expr | undefined,
+  project: ProjectFacts | undefined,
+): Omit<Finding, 'range'> | undefined {
+  const written = given && !isDefaultNodeName(file, given) ? symbolicValueOf(evaluate(file, given)) : undefined;
   const constant = written?.every((part) => typeof part === 'string') ? written.join('') : undefined;
   const nameOn = ({ name, isNameCertain, distribution, start }: Node): string | undefined => {
-    const set = written && project ? literalOf(resolve(project, start, written)) : '';
+    const set = written && project ? literalOf(resolveSymbolicValue(project, start, written)) : '';
     if (set !== '') return set;
     return name.value && (isNameCertain || distribution.value === 'none')
       ? literalOf([...name.value.base, '@', ...name.value.host])
@@ -68,10 +75,10 @@ function sharedName(file: FileFacts, given: Expr | undefined, project: ProjectFa
         other.environment === node.environment &&
         nameOn(other) === nameOn(node),
     );
-  const shared = nodes.find((node) => hasSeveral(node) || hasTwin(node));
+  const shared = nodes.find((node) => hasSeveralReplicas(node) || hasTwin(node));
   const node = shared ?? nodes[0];
   const name = node ? nameOn(node) : constant;
-  if (name === undefined || (!shared && project && runsAlone(project) && name !== 'nonode@nohost')) return undefined;
+  if (name === undefined || (!shared && project && runsSingleInstance(project) && name !== 'nonode@nohost')) return undefined;
   const named = written ? undefined : node?.name.place;
   const replicas = shared?.container?.replicas?.place ?? shared?.container?.place;
   const related = [...relatedAt(named, 'The node gets its name here.'), ...relatedAt(replicas, 'Several instances run.')];
@@ -79,6 +86,7 @@ function sharedName(file: FileFacts, given: Expr | undefined, project: ProjectFa
     name === 'nonode@nohost' && !given
       ? 'Missing `node_name`: distribution is off, and the Redis adapter raises at boot on a node without a name. Give each instance its own.'
       : 'Duplicate PubSub node name: each instance takes the broadcasts of the others for its own and drops them. Give each its own `node_name`.';
-  const isSeveral = shared !== undefined || ((constant !== undefined || !node?.container) && project !== undefined && runsSeveral(project));
+  const isSeveral =
+    shared !== undefined || ((constant !== undefined || !node?.container) && project !== undefined && runsMultipleInstances(project));
   return { message, related, ...(!isSeveral && { severity: 'info' }) };
 }

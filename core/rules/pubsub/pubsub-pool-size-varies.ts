@@ -1,7 +1,7 @@
 import { defineFlow } from '../../analysis/solver/flow';
 import { boundTo } from '../../analysis/values/bindings';
 import { constantOf, evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { settings } from '../../analysis/values/known-functions';
+import { settingReaders } from '../../analysis/values/known-functions';
 import { optionDefault } from '../../analysis/values/process-state';
 import type { FileFacts } from '../../elixir/facts';
 import { firstFound } from '../../elixir/facts';
@@ -10,7 +10,7 @@ import { calledName } from '../../elixir/ir';
 import { replace } from '../../lint/edits/basic';
 import { suggestTemplate } from '../../lint/edits/code';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
-import { openValue } from '../../lint/edits/settings';
+import { placeholderValue } from '../../lint/edits/settings';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { settingOf } from '../../project/config';
 import type { ProjectFacts } from '../../project/project';
@@ -53,22 +53,22 @@ export default {
 /** Suggests a constant size. If the size is a variable with no other use, replaces its value instead, to avoid an unused variable. */
 function fixedSizeSuggestions(file: FileFacts, size: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const value = (size.kind === 'variable' && leavesUnusedVariable(file, size) && boundTo(file, size)) || size;
-  const { code, request } = openValue(file, project, 'fixed_pool_size', 'the size that the running nodes have');
+  const { code, request } = placeholderValue(file, project, 'fixed_pool_size', 'the size that the running nodes have');
   return leavesUnusedVariable(file, value)
     ? []
     : suggestTemplate({ title: 'Use a fixed size', caveat: request }, replace(value.range, code));
 }
 
-type Input = 'machine' | 'variable' | { readonly app: string; readonly keys: readonly string[] };
+type PoolSizeInput = 'machine' | 'variable' | { readonly app: string; readonly keys: readonly string[] };
 
 /** Traces a pool size back to the CPU count, an environment variable or an application setting. */
-const inputs = defineFlow<Input>('inputs of a pool size', {
+const poolSizeFlow = defineFlow<PoolSizeInput>('inputs of a pool size', {
   isComputed: true,
   crosses: ['result', 'caller'],
   from(file, e, path) {
     if (e.kind !== 'call') return undefined;
-    if (isMachine(e)) return 'machine';
-    if (e.module === 'System') return settings.has(calledName(e)) && 'variable';
+    if (readsCpuCount(e)) return 'machine';
+    if (e.module === 'System') return settingReaders.has(calledName(e)) && 'variable';
     const read = e.module === 'Application' ? evaluate(file, e) : undefined;
     if (read?.kind !== 'unknown' || read.source?.kind !== 'configuration') return undefined;
     return { app: read.source.app, keys: [read.source.key, ...path.flatMap((key) => (key.startsWith('.') ? key.slice(1) : []))] };
@@ -80,22 +80,22 @@ const inputs = defineFlow<Input>('inputs of a pool size', {
  * variable.
  */
 function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | undefined) {
-  const sources = inputs.into(file, size, project?.code).sources.flatMap((source) => {
+  const sources = poolSizeFlow.into(file, size, project?.code).sources.flatMap((source) => {
     const { found, expr } = source;
     if (typeof found === 'string') return source;
     // Computed options are a single config entry that overrides earlier ones, so trace the key inside that value.
     const whole = project && settingOf(project.config, found.app, found.keys.slice(0, 1));
     const inside = found.keys.slice(1).map((key) => `.${key}` as const);
-    if (whole && !/^(?:list|map)$/.test(whole.value.kind)) return inputs.at(project.code, whole.path, whole.value.id, inside);
+    if (whole && !/^(?:list|map)$/.test(whole.value.kind)) return poolSizeFlow.at(project.code, whole.path, whole.value.id, inside);
     const setting = project && settingOf(project.config, found.app, found.keys);
-    if (setting) return inputs.at(project.code, setting.path, setting.value.id);
+    if (setting) return poolSizeFlow.at(project.code, setting.path, setting.value.id);
     const fallback = expr && optionDefault(expr);
-    return fallback ? inputs.into(file, fallback).sources : [];
+    return fallback ? poolSizeFlow.into(file, fallback).sources : [];
   });
   return firstFound(['machine', 'variable'], (kind) => sources.find(({ found }) => found === kind));
 }
 
-function isMachine({ module, name, args }: Call): boolean {
+function readsCpuCount({ module, name, args }: Call): boolean {
   if (module === 'System') return name === 'schedulers_online' || name === 'schedulers';
   const [item] = args;
   const isInfo = module === ':erlang' && name === 'system_info' && item?.kind === 'atom';

@@ -1,21 +1,33 @@
-import { type CallSite, calleesOf, callSitesIn, does, findIn, isCall, placeOf, searchFor, stepAt } from '../../analysis/calls/call-graph';
-import { messagesToItself, rowsRead } from '../../analysis/stores/local-caches';
+import {
+  type CallSite,
+  calleesOf,
+  callSitesIn,
+  defineCallSearch,
+  findInExpr,
+  isSiteOfCall,
+  leadsToEffect,
+  placeOf,
+  stepAt,
+} from '../../analysis/calls/call-graph';
+import { messagesToItself, rowReadEffects } from '../../analysis/stores/local-caches';
 import type { Code } from '../../analysis/summaries/project-code';
 import { branchesAround } from '../../analysis/values/data-flow';
 import { callsIn, collect, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
-import { functionsThat, knownBehaviours, namesOf } from '../../libraries/functions';
-import type { Doing } from '../../libraries/library';
+import { bareFunctionNames, functionsWithEffect, knownBehaviours } from '../../libraries/functions';
+import type { LibraryEffect } from '../../libraries/library';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { subscribes } from './analysis/broadcasts';
+import { subscribeSearch } from './analysis/broadcasts';
 import { subscribeOnceSuggestions } from './edits/pubsub-subscriber';
 
-const leaving = namesOf(functionsThat('stops listening'));
-const unsubscribes = searchFor(new RegExp(leaving.join('|')), (_, { calls }) => leaving.some((name) => calls.includes(`.${name}`)));
-const makesRows: ReadonlySet<Doing> = new Set(['inserts rows']);
+const unsubscribeNames = bareFunctionNames(functionsWithEffect('stops listening'));
+const unsubscribeSearch = defineCallSearch(new RegExp(unsubscribeNames.join('|')), (_, { calls }) =>
+  unsubscribeNames.some((name) => calls.includes(`.${name}`)),
+);
+const rowInsertEffects: ReadonlySet<LibraryEffect> = new Set(['inserts rows']);
 
-const repeated = ['handle_params', 'handle_event', 'handle_async', 'handle_info', 'update'];
+const repeatedCallbacks = ['handle_params', 'handle_event', 'handle_async', 'handle_info', 'update'];
 
 export default {
   id: 'pubsub-subscribed-again',
@@ -23,62 +35,68 @@ export default {
   category: 'consistency',
   severity: 'info',
   hasSuggestions: true,
-  triggers: { words: repeated, when: ({ reaches }) => reaches([subscribes.word], { from: repeated }) },
+  triggers: { words: repeatedCallbacks, when: ({ reaches }) => reaches([subscribeSearch.word], { from: repeatedCallbacks }) },
 
   *check(file, { project }) {
     if (!project) return;
     for (const module of file.modules) {
       if (!module.behaviours.some((behaviour) => knownBehaviours.get(behaviour)?.per === 'LiveView')) continue;
       const clauses = module.functions.flatMap((def) => def.clauses);
-      const again = clauses.flatMap((clause) => subscriptionAgain(file, module, clause, project) ?? []);
+      const again = clauses.flatMap((clause) => repeatedSubscriptionIn(file, module, clause, project) ?? []);
       // Report only the first: moving the subscription to `mount` addresses the others too.
       const [first] = again;
-      if (!first || clauses.some(({ clause }) => findIn(unsubscribes, project.code, file, clause.body))) continue;
+      if (!first || clauses.some(({ clause }) => findInExpr(unsubscribeSearch, project.code, file, clause.body))) continue;
       const { name } = functionClauseOf(file, first.call)?.def ?? {};
       yield {
         range: first.call.callee,
         message: `Duplicate PubSub subscription: each \`${name}\` call subscribes again, so messages arrive several times. Subscribe only ${name === 'update' ? 'the first time' : 'in `mount`'}, or unsubscribe first.`,
-        ...(!isCall(first.to, first.call) && { related: [{ message: 'It subscribes here.', ...placeOf(first.to) }] }),
+        ...(!isSiteOfCall(first.to, first.call) && { related: [{ message: 'It subscribes here.', ...placeOf(first.to) }] }),
         suggestions: () => subscribeOnceSuggestions(file, project, first.call, first.to),
       };
     }
   },
 } satisfies Rule;
 
-interface Subscribing {
+interface SubscribingCall {
   readonly call: Call;
   /** The actual `subscribe` call: `call` itself, or one that it reaches. */
   readonly to: CallSite;
 }
 
 /** Returns the first call in a callback clause that may subscribe to a topic the LiveView is already subscribed to. */
-function subscriptionAgain(file: FileFacts, module: ModuleDef, clause: FunctionClause, project: ProjectFacts): Subscribing | undefined {
+function repeatedSubscriptionIn(
+  file: FileFacts,
+  module: ModuleDef,
+  clause: FunctionClause,
+  project: ProjectFacts,
+): SubscribingCall | undefined {
   const { code } = project;
   const { def } = clause;
-  if (!mayRunAgain(file, module, clause) || isTold(clause)) return undefined;
+  if (!mayRunAgain(file, module, clause) || matchesSocketState(clause)) return undefined;
   const isOwn = def.name === 'handle_info' && sendsItself(code, module.name, clause.clause.patterns[0]);
   const calls = callsIn(file, clause);
-  if (isOwn || calls.some(({ name }) => leaves.test(name))) return undefined;
+  if (isOwn || calls.some(({ name }) => navigationFunctions.test(name))) return undefined;
   for (const site of callSitesIn(file, clause.clause.body)) {
-    const to = subscribingBy(project, site);
+    const to = unconditionalSubscribeFrom(project, site);
     const call = to && calls.find(({ callee }) => callee.start === placeOf(site).range.start);
     const sources = stepAt(site).args.flatMap(({ from }) => from);
-    if (to && call && !isAsked(file, call) && !sources.some((source) => isNew(code, def.name, source))) return { call, to };
+    if (to && call && !isUnderCondition(file, call) && !sources.some((source) => yieldsFreshTopic(code, def.name, source)))
+      return { call, to };
   }
   return undefined;
 }
 
 /** Returns the `subscribe` call that `site` reaches regardless of the LiveView's state. */
-function subscribingBy(project: ProjectFacts, site: CallSite, hops = 3): CallSite | undefined {
+function unconditionalSubscribeFrom(project: ProjectFacts, site: CallSite, hops = 3): CallSite | undefined {
   const { code } = project;
-  const found = subscribes(code, site, hops);
+  const found = subscribeSearch(code, site, hops);
   if (!found || found === site) return found;
   for (const fn of calleesOf(code, stepAt(site))) {
     // Skip functions that dispatch on a constant, such as `apply_action(socket, :show, params)`: the clause that runs depends on the page.
     if (fn.heads.some((head) => head.some((constant) => constant !== undefined))) continue;
     for (const [at, { start }] of fn.places.steps.entries()) {
-      const to = subscribingBy(project, { function: fn, at }, hops - 1);
-      if (to && code.gatherIn(fn.path, unaskedCallsIn).includes(start)) return to;
+      const to = unconditionalSubscribeFrom(project, { function: fn, at }, hops - 1);
+      if (to && code.gatherIn(fn.path, unconditionalCallsIn).includes(start)) return to;
     }
   }
   return undefined;
@@ -88,10 +106,10 @@ function subscribingBy(project: ProjectFacts, site: CallSite, hops = 3): CallSit
  * Whether a topic built from `source` likely differs each time, for example because it comes from the incoming message or a newly inserted
  * row.
  */
-function isNew(code: Code, callback: string, source: number | string): boolean {
+function yieldsFreshTopic(code: Code, callback: string, source: number | string): boolean {
   if (typeof source === 'number') return source === 0 && callback === 'handle_info';
-  if (does(code, { calls: source }, makesRows)) return true;
-  return callback === 'handle_event' && !does(code, { calls: source }, rowsRead);
+  if (leadsToEffect(code, { calls: source }, rowInsertEffects)) return true;
+  return callback === 'handle_event' && !leadsToEffect(code, { calls: source }, rowReadEffects);
 }
 
 /** Whether the module sends itself a message with the tag of this pattern. */
@@ -101,7 +119,7 @@ function sendsItself(code: Code, module: string, message: Expr | undefined): boo
 }
 
 /** Matches the navigation functions that terminate the LiveView. */
-const leaves = /^(?:push_navigate|push_redirect|redirect)$/;
+const navigationFunctions = /^(?:push_navigate|push_redirect|redirect)$/;
 
 function mayRunAgain(file: FileFacts, module: ModuleDef, { def }: FunctionClause): boolean {
   // With several clauses, each may handle a URL that is visited only once.
@@ -115,13 +133,13 @@ const hasPatch = (file: FileFacts, module: ModuleDef): boolean =>
   );
 
 /** Whether the clause matches only a specific socket state, such as `%{assigns: %{watching: false}} = socket`. */
-const isTold = ({ clause }: FunctionClause): boolean =>
+const matchesSocketState = ({ clause }: FunctionClause): boolean =>
   [...descendants(clause.patterns.at(-1) ?? clause)].some(
     (e) => e.kind === 'pair' && (e.value.kind === 'atom' || e.value.kind === 'string'),
   );
 
 /** Whether `e` is under a condition that may check for an existing subscription. `connected?` does not count. */
-function isAsked(file: FileFacts, e: Expr): boolean {
+function isUnderCondition(file: FileFacts, e: Expr): boolean {
   for (const { branch, within } of branchesAround(file, e)) {
     if (branch.kind === 'if' && !isConnected(branch.condition)) return true;
     if (branch.kind === 'cond' && within.kind === 'clause' && !within.patterns.every(isConnected)) return true;
@@ -130,6 +148,7 @@ function isAsked(file: FileFacts, e: Expr): boolean {
   return false;
 }
 
-const unaskedCallsIn = (file: FileFacts) => collect(file.exprs, (e) => (e.kind === 'call' && !isAsked(file, e) ? e.callee.start : []));
+const unconditionalCallsIn = (file: FileFacts) =>
+  collect(file.exprs, (e) => (e.kind === 'call' && !isUnderCondition(file, e) ? e.callee.start : []));
 
 const isConnected = (condition: Expr): boolean => condition.kind === 'call' && condition.name === 'connected?';

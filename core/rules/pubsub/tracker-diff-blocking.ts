@@ -2,14 +2,14 @@ import { isInTask } from '../../analysis/processes/entry-points';
 import { numberOf } from '../../analysis/values/evaluation/evaluate';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, type Capture, calledName, keywordValue } from '../../elixir/ir';
-import { clients, doesAny, libraryFunctionOf, libraryModuleOf, modulesThat } from '../../libraries/functions';
-import type { Related, Rule } from '../../lint/rule';
+import { hasAnyEffect, libraryFunctionOf, libraryModuleOf, modulesWithEffect, serviceClientModules } from '../../libraries/functions';
+import type { RelatedPlace, Rule } from '../../lint/rule';
 import { diffCallbacks } from './analysis/tracker';
 
 /** Blocking functions, and what each waits for. An entry without `name` covers the whole module. */
-const waits: readonly { readonly module: RegExp; readonly name?: RegExp; readonly what: string }[] = [
-  { module: new RegExp(`^(?:${modulesThat('reads rows').join('|')})$`), what: 'the database' },
-  { module: new RegExp(`^(?:${clients.join('|')})$`), what: 'another service' },
+const blockingFunctions: readonly { readonly module: RegExp; readonly name?: RegExp; readonly what: string }[] = [
+  { module: new RegExp(`^(?:${modulesWithEffect('reads rows').join('|')})$`), what: 'the database' },
+  { module: new RegExp(`^(?:${serviceClientModules.join('|')})$`), what: 'another service' },
   {
     module: /^(?:GenServer|:gen_server|:gen_statem|Agent)$/,
     name: /^(?:call|multi_call|get|get_and_update|update)$/,
@@ -47,15 +47,15 @@ export default {
 } satisfies Rule;
 
 function waitsFor(file: FileFacts, call: Call | Capture): string | undefined {
-  const row = waits.find(({ module, name }) => module.test(libraryModuleOf(call.module)) && (!name || name.test(call.name)));
-  const what = row?.what ?? (doesAny(call, 'runs on other nodes') && libraryFunctionOf(call)?.waits ? 'another node' : undefined);
+  const row = blockingFunctions.find(({ module, name }) => module.test(libraryModuleOf(call.module)) && (!name || name.test(call.name)));
+  const what = row?.what ?? (hasAnyEffect(call, 'runs on other nodes') && libraryFunctionOf(call)?.waits ? 'another node' : undefined);
   return what && !isInTask(file, call) ? what : undefined;
 }
 
 /** The longest harmless wait, in milliseconds. A tracker sends a heartbeat every 1.5 seconds. */
 const harmlessWait = 500;
 
-function shortTimeoutOf(file: FileFacts, call: Call | Capture): Related | undefined {
+function shortTimeoutOf(file: FileFacts, call: Call | Capture): RelatedPlace | undefined {
   const at = timeoutPositions.get(calledName(call));
   const timeout = call.kind === 'call' ? (keywordValue(call.args.at(-1), 'timeout') ?? call.args[at ?? -1]) : undefined;
   const isShort = timeout && (numberOf(file, timeout) ?? Number.NaN) <= harmlessWait;

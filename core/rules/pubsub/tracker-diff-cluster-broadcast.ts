@@ -1,8 +1,8 @@
-import { namesThisNode } from '../../analysis/values/known-functions';
+import { isOwnNodeCall } from '../../analysis/values/known-functions';
 import { isCompared } from '../../analysis/values/result-branches';
 import { functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { diffCallbacks } from './analysis/tracker';
 import { localSuggestions, makeLocal } from './edits/local-broadcast';
@@ -20,8 +20,8 @@ export default {
   *check(file) {
     for (const { def, calls: all } of diffCallbacks(file)) {
       const calls = all.filter((call) => call.kind === 'call');
-      const filter = calls.find((call) => namesThisNode(call) && isCompared(file, call));
-      const broadcasts = calls.filter((call) => doesAny(call, 'tells all nodes'));
+      const filter = calls.find((call) => isOwnNodeCall(call) && isCompared(file, call));
+      const broadcasts = calls.filter((call) => hasAnyEffect(call, 'tells all nodes'));
       const isInCallback = (call: Call): boolean => functionClauseOf(file, call)?.def === def;
       for (const call of broadcasts.slice(0, 1)) {
         const isOwn = isInCallback(call);

@@ -1,5 +1,5 @@
 import { codeAround } from '../../analysis/summaries/project-code';
-import { nodeLists } from '../../libraries/functions';
+import { nodeListFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { bootstrapsIn } from './analysis/cluster-bootstrap';
 import { guardOfStep } from './analysis/guards';
@@ -10,7 +10,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   onlyInCluster: true,
-  triggers: { calls: nodeLists },
+  triggers: { calls: nodeListFunctions },
 
   *check(file, { project }) {
     for (const { asked, forms, waits } of bootstrapsIn(file)) {

@@ -1,24 +1,24 @@
 import { namedValuesIn } from '../../analysis/nodes/quorum';
 import { runsOnMessage } from '../../analysis/nodes/visible-nodes';
-import { copiesOf } from '../../analysis/solver/inline';
+import { inlinedCopiesOf } from '../../analysis/solver/inline';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf, usesOf } from '../../analysis/values/bindings';
 import { conditionsOf } from '../../analysis/values/control-dependence';
-import { callingClausesOf, definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
+import { callingClausesOf, definitionOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { ancestorsOf, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
-import { nodeLists } from '../../libraries/functions';
+import { nodeListFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
-import { isThisNode, mentionsRole, namesLeader, role } from './analysis/claims';
-import { firstNodeBranch, type Pick, pickBehind, pickOf, rankedNodes } from './analysis/election';
+import { isLeaderName, isThisNode, leaderRolePattern, mentionsRole } from './analysis/claims';
+import { firstNodeBranch, matchRanksFirstTest, type NodePick, pickBehind, pickOf } from './analysis/election';
 import { loopbackClusterOf } from './analysis/electorate';
-import { guardOfValue, type Scope } from './analysis/guards';
-import { departures } from './analysis/shrinking-members';
-import { namesOf, type Write, writesIn } from './analysis/state-writes';
-import { waysToClaims } from './analysis/takeovers';
+import { type GuardScope, guardOfValue } from './analysis/guards';
+import { memberRemovalNames } from './analysis/shrinking-members';
+import { stateVariableNamesOf, type Write, writesIn } from './analysis/state-writes';
+import { takeoverPathsIn } from './analysis/takeovers';
 import { firstNodeSuggestions, pipedComparisonSuggestions } from './edits/node-order';
 
 export default {
@@ -30,7 +30,7 @@ export default {
   hasSuggestions: true,
   reportsAtOrigin: true,
   triggers: {
-    calls: [...nodeLists, 'Node.ping'],
+    calls: [...nodeListFunctions, 'Node.ping'],
     // The nodes may come from another module.
     words: ['leader', 'leader?', 'is_leader', 'is_leader?', 'leader_node', 'master?', 'primary?', 'coordinator?'],
     parts: [
@@ -42,7 +42,7 @@ export default {
       'reachable_nodes',
       'available_nodes',
       'nodedown',
-      ...departures,
+      ...memberRemovalNames,
     ],
   },
 
@@ -51,7 +51,7 @@ export default {
     const reported = new Set<number>();
     for (const e of file.exprs) {
       const pick =
-        (e.kind === 'binary' ? comparedPick(scope, e) : firstNodeBranch(file, e, scope.code)) ?? rankedNodes(file, e, scope.code);
+        (e.kind === 'binary' ? comparedPick(scope, e) : firstNodeBranch(file, e, scope.code)) ?? matchRanksFirstTest(file, e, scope.code);
       if (!pick) continue;
       const range = e.kind === 'binary' ? e.range : pick.at.range;
       reported.add(pick.at.id).add(pick.collection.id);
@@ -61,14 +61,14 @@ export default {
         cause: `${pick.at.id}`,
         silencedBy: guardOfValue(scope, e.kind === 'case' ? e.subject : e) ?? loopbackClusterOf(project),
         message,
-        ...((!decidesWhoLeads(file, e) || picksWhoWelcomes(file, e)) && { severity: 'info' }),
+        ...((!decidesWhoLeads(file, e) || picksNodeupHandler(file, e)) && { severity: 'info' }),
         ...related(pick, range),
         // No suggestion for a pick that handles a joining node: a cluster that is still forming has no majority.
-        suggestions: () => (picksWhoWelcomes(file, e) ? [] : firstNodeSuggestions(file, e, pick, project)),
+        suggestions: () => (picksNodeupHandler(file, e) ? [] : firstNodeSuggestions(file, e, pick, project)),
       };
     }
-    const named = [...namedValuesIn(file, namesLeader), ...leadersWithoutKey(file)];
-    for (const value of named.flatMap((each) => copiesOf(file, each.value))) {
+    const named = [...namedValuesIn(file, isLeaderName), ...positionalLeaderWrites(file)];
+    for (const value of named.flatMap((each) => inlinedCopiesOf(file, each.value))) {
       const pick = pickBehind(file, value, scope.code);
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id)) continue;
       reported.add(pick.at.id);
@@ -89,30 +89,34 @@ const message =
 
 /** Whether `e` controls a takeover. `election-without-quorum` reports those, with the same suggestions. */
 const decidesTakeover = (file: FileFacts, e: Expr): boolean =>
-  waysToClaims(file).some(({ path }) =>
-    path.some((site) => conditionsOf(file, site).some(([condition]) => ingredientsOf(file, condition).includes(conditionOf(e) ?? e))),
+  takeoverPathsIn(file).some(({ path }) =>
+    path.some((site) =>
+      conditionsOf(file, site).some(([condition]) => dependenciesInFileOf(file, condition).includes(conditionOf(e) ?? e)),
+    ),
   );
 
 /** Returns writes of a whole state, or of a tuple item in it, that callbacks bind to a name like `leader`. */
-const leadersWithoutKey = (file: FileFacts): readonly Write[] =>
+const positionalLeaderWrites = (file: FileFacts): readonly Write[] =>
   file.modules
-    .filter((module) => isProcess(module) && exprsIn(file, module).some((e) => e.kind === 'variable' && namesLeader(e.name)))
+    .filter((module) => isProcess(module) && exprsIn(file, module).some((e) => e.kind === 'variable' && isLeaderName(e.name)))
     .flatMap((module) =>
-      writesIn(module, file).filter(({ place }) => /^(?:whole|item)$/.test(place.kind) && namesOf(module, place).some(namesLeader)),
+      writesIn(module, file).filter(
+        ({ place }) => /^(?:whole|item)$/.test(place.kind) && stateVariableNamesOf(module, place).some(isLeaderName),
+      ),
     );
 
 /** Returns the node pick that `e` compares with `node()` or `self()`. */
-function comparedPick({ file, code }: Scope, e: Binary): Pick | undefined {
+function comparedPick({ file, code }: GuardScope, e: Binary): NodePick | undefined {
   if (!/^[!=]==?$/.test(e.operator) || [e.left, e.right].some(({ kind }) => /^(?:atom|integer|string|list)$/.test(kind))) return undefined;
   for (const [one, other] of bothOrders(e)) {
-    if (asksForPlace(file, other)) continue;
+    if (testsProcessLocation(file, other)) continue;
     if (isThisNode(file, one) || comesOnlyFrom(file, one, 'self')) return pickOf(file, other, code);
   }
   return undefined;
 }
 
 /** Matches `node(pid)` where `pid` has other uses. Comparing that with `node()` tests where the process runs, not who leads. */
-function asksForPlace(file: FileFacts, e: Expr): boolean {
+function testsProcessLocation(file: FileFacts, e: Expr): boolean {
   const value = definitionOf(file, e);
   const pid = value.kind === 'call' && value.name === 'node' ? value.args[0] : undefined;
   const binding = bindingOf(file, pid);
@@ -129,15 +133,15 @@ function decidesWhoLeads(file: FileFacts, e: Expr): boolean {
  * Whether `e` is in a closure that runs on `:nodeup` but not on `:nodedown`. It then picks who handles a joining node, and causes no
  * failover.
  */
-const picksWhoWelcomes = (file: FileFacts, e: Expr): boolean =>
+const picksNodeupHandler = (file: FileFacts, e: Expr): boolean =>
   [...ancestorsOf(file, e)].some(({ kind }) => kind === 'fn') && runsOnMessage(file, e, 'nodeup') && !runsOnMessage(file, e, 'nodedown');
 
 const namesRole = onceFor(
   ({ def, clause }: FunctionClause) =>
-    mentionsRole(clause) || wordsIn(`${def.module.name} ${def.name}`).some((word) => role.test(word) || /^elect/.test(word)),
+    mentionsRole(clause) || wordsIn(`${def.module.name} ${def.name}`).some((word) => leaderRolePattern.test(word) || /^elect/.test(word)),
 );
 
-function related(pick: Pick, at: Range) {
+function related(pick: NodePick, at: Range) {
   const { range } = pick.collection;
   return contains(at, range) ? {} : { related: [{ message: 'This lists only the nodes that are currently visible.', range }] };
 }

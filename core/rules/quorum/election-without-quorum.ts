@@ -7,7 +7,7 @@ import { claimedField, claimsIn } from './analysis/claims';
 import { visibleCandidatesIn } from './analysis/election';
 import { loopbackClusterOf } from './analysis/electorate';
 import { guardOfClaim, guardOfRole, guardOfTakeover } from './analysis/guarded-elections';
-import { guardOfStep, guardOfValue, type Scope } from './analysis/guards';
+import { type GuardScope, guardOfStep, guardOfValue } from './analysis/guards';
 import { nameRacesIn, uncheckedRacesIn } from './analysis/name-races';
 import { takeoversIn } from './analysis/takeovers';
 import { nameRaceSuggestions } from './edits/name-race';
@@ -28,8 +28,8 @@ export default {
   },
 
   *check(file, { project }) {
-    const scope: Scope = { file, code: codeAround(file, project) };
-    const besides: Scope = { ...scope, except: ['name registration', '`:global` lock'] };
+    const scope: GuardScope = { file, code: codeAround(file, project) };
+    const besides: GuardScope = { ...scope, except: ['name registration', '`:global` lock'] };
     for (const race of nameRacesIn(file)) {
       const { module, registration, claim = registration } = race;
       const isPair = Math.max(...(project?.replicas ?? []).map(({ count }) => count)) === 2;

@@ -1,7 +1,7 @@
 import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
 import { exprsRunBy } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
-import { namesTag } from '../../analysis/values/pattern-matching';
+import { patternHasTag } from '../../analysis/values/pattern-matching';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { quorumStrategy } from '../../libraries/horde';
@@ -49,7 +49,7 @@ function finding(range: Finding['range'], related: Finding['related']): Finding 
 
 /** Calls of `Horde.Cluster.set_members` that run when a node goes down: in the clause for `:nodedown`, or a function that it calls. */
 function membersSetOnNodedown(file: FileFacts): readonly Call[] {
-  const downs = file.exprs.filter((e) => e.kind === 'clause' && e.patterns.some((pattern) => namesTag(pattern, 'nodedown')));
+  const downs = file.exprs.filter((e) => e.kind === 'clause' && e.patterns.some((pattern) => patternHasTag(pattern, 'nodedown')));
   const reached = new Set(exprsRunBy(file, downs));
   return callsTo(file, ['Horde.Cluster.set_members']).filter((call) => reached.has(call));
 }

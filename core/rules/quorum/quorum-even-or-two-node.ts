@@ -1,4 +1,4 @@
-import { countOf } from '../../analysis/nodes/visible-nodes';
+import { votingMemberCountOf } from '../../analysis/nodes/visible-nodes';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { comesOnlyFrom } from '../../analysis/values/origins';
@@ -7,7 +7,7 @@ import { quorumStrategy } from '../../libraries/horde';
 import { copyTypes, tableCreations } from '../../libraries/mnesia';
 import { clusterStarts } from '../../libraries/ra';
 import { quorumRing } from '../../libraries/swarm';
-import type { Finding, Related, Rule } from '../../lint/rule';
+import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { placeOf } from '../../project/formation/problem';
 import { isManifest } from '../../project/manifests';
 import type { Place, Range } from '../../text/positions';
@@ -56,14 +56,14 @@ function electoratesIn(file: FileFacts): readonly Electorate[] {
   const add = (range: Range, voters: number | undefined): void => void found.push({ path: file.path, range, voters });
   for (const call of callsTo(file, clusterStarts)) {
     const members = call.args[call.args.length >= 4 ? 3 : 1];
-    if (members && definitionOf(file, members).kind !== 'tuple') add(members.range, countOf(file, members));
+    if (members && definitionOf(file, members).kind !== 'tuple') add(members.range, votingMemberCountOf(file, members));
   }
   for (const { args } of callsTo(file, tableCreations)) {
     const options = optionsIn(file, args[1]);
     const copies = copyTypes.flatMap((type) => options.get(type) ?? []);
     const majority = options.get('majority');
     if (!majority || constantOf(file, majority) !== ':true') continue;
-    const counts = copies.map((copy) => countOf(file, copy));
+    const counts = copies.map((copy) => votingMemberCountOf(file, copy));
     const count = counts.reduce<number | undefined>((sum, n) => (sum === undefined || n === undefined ? undefined : sum + n), 0);
     const isOfAll = copies.some((value) => comesOnlyFrom(file, value, 'nodes'));
     if (count !== undefined || isOfAll) add((parentOf(file, majority) ?? majority).range, count);
@@ -76,7 +76,7 @@ function electoratesIn(file: FileFacts): readonly Electorate[] {
 
 const quorumStrategies: ReadonlySet<string> = new Set([quorumStrategy, quorumRing]);
 
-function* findings(voters: number, range: Range, related?: Related): Iterable<Finding> {
+function* findings(voters: number, range: Range, related?: RelatedPlace): Iterable<Finding> {
   if (voters < 2 || voters % 2 !== 0) return;
   const tolerated = voters / 2 - 1;
   const message =

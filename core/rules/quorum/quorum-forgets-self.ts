@@ -1,9 +1,9 @@
 import {
   actualTotal,
-  isWhole,
+  alwaysRequires,
+  canAppendPlusOne,
+  isQuorumName,
   namedValuesIn,
-  namesQuorum,
-  needsOnly,
   oppositeAtEquality,
   quorumComparisonsIn,
 } from '../../analysis/nodes/quorum';
@@ -12,7 +12,7 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { operationOf } from '../../analysis/values/evaluation/functions';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { type Binary, bothOrders, type Expr } from '../../elixir/ir';
-import { functionsThat } from '../../libraries/functions';
+import { functionsWithEffect } from '../../libraries/functions';
 import { replace } from '../../lint/edits/basic';
 import type { Rule } from '../../lint/rule';
 import { sizeSuggestions, thisNodeFix, thisNodeSuggestions } from './edits/this-node';
@@ -25,7 +25,7 @@ export default {
   onlyInCluster: true,
   fixable: 'unsafe',
   hasSuggestions: true,
-  triggers: { calls: functionsThat('lists nodes') },
+  triggers: { calls: functionsWithEffect('lists nodes') },
 
   *check(file, { project }) {
     for (const e of file.exprs) {
@@ -39,7 +39,7 @@ export default {
         ...(fix ? { fix } : { suggestions: () => thisNodeSuggestions(file, found.count, others) }),
       };
     }
-    for (const { value, uses } of namedValuesIn(file, (name) => clusterSize.test(name))) {
+    for (const { value, uses } of namedValuesIn(file, (name) => clusterSizeNamePattern.test(name))) {
       if (!countsNodesWithoutSelf(file, value) || uses().some((use) => isAddedTo(file, use))) continue;
       const pair = parentOf(file, value);
       const isOnlyReported = pair?.kind === 'pair' && parentOf(file, pair)?.kind === 'map' && uses().length === 0;
@@ -64,9 +64,9 @@ function isAddedTo(file: FileFacts, use: Expr): boolean {
 }
 
 /** Matches names for the total number of nodes. */
-const clusterSize = /^(?:cluster_size|total_nodes)$/;
+const clusterSizeNamePattern = /^(?:cluster_size|total_nodes)$/;
 
-const namesSize = (name: string): boolean => clusterSize.test(name) || namesQuorum(name);
+const isSizeOrQuorumName = (name: string): boolean => clusterSizeNamePattern.test(name) || isQuorumName(name);
 
 /** A count of the other nodes where one of all nodes is needed. */
 interface CountWithoutSelf {
@@ -81,14 +81,17 @@ function countWithoutSelf(file: FileFacts, e: Binary): CountWithoutSelf | undefi
   if (comparison) {
     const { count } = comparison;
     if (!countsNodesWithoutSelf(file, count) || shrinkingSourceOf(file, actualTotal(file, comparison))) return undefined;
-    if (needsOnly(comparison, 'majority') || needsOnly(comparison, 'over')) return { count };
+    if (alwaysRequires(comparison, 'majority') || alwaysRequires(comparison, 'over')) return { count };
     // Requiring `div(n, 2)` of the other nodes is correct, but `n / 2` requires one too many if `n` is odd.
     const operator = oppositeAtEquality(comparison);
-    return needsOnly(comparison, 'half') && !isWhole(comparison.bound) && operator !== undefined ? { count, operator } : undefined;
+    return alwaysRequires(comparison, 'half') && !canAppendPlusOne(comparison.bound) && operator !== undefined
+      ? { count, operator }
+      : undefined;
   }
   if (!/^(?:[<>]=?|[!=]==?)$/.test(e.operator)) return undefined;
   for (const [count, size] of bothOrders(e)) {
-    if (namesSize(nameOf(size)) && countsNodesWithoutSelf(file, count) && definitionOf(file, size).kind !== 'binary') return { count };
+    if (isSizeOrQuorumName(nameOf(size)) && countsNodesWithoutSelf(file, count) && definitionOf(file, size).kind !== 'binary')
+      return { count };
   }
   return undefined;
 }
@@ -98,6 +101,6 @@ function nameOf(e: Expr): string {
   if (e.kind === 'variable' || e.kind === 'field' || e.kind === 'attribute') return e.name;
   if (e.kind === 'access') return e.key.kind === 'atom' ? e.key.value : '';
   if (e.kind !== 'call') return '';
-  const key = e.args.find((arg) => arg.kind === 'atom' && namesSize(arg.value));
+  const key = e.args.find((arg) => arg.kind === 'atom' && isSizeOrQuorumName(arg.value));
   return key?.kind === 'atom' ? key.value : e.name;
 }

@@ -1,11 +1,11 @@
-import { decidesForNodes } from '../../analysis/nodes/counted-nodes';
-import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumParts } from '../../analysis/nodes/quorum';
-import type { HalfBased } from '../../analysis/nodes/quorum-comparison';
+import { isNodeQuorum } from '../../analysis/nodes/counted-nodes';
+import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumWordParts } from '../../analysis/nodes/quorum';
+import type { HalfThreshold } from '../../analysis/nodes/quorum-comparison';
 import { countsPickedNodes, shrinkageOf } from '../../analysis/nodes/visible-nodes';
 import { dependenciesOf } from '../../analysis/values/data-flow';
 import { addToGroup, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, textOf } from '../../elixir/facts';
 import type { Expr, If } from '../../elixir/ir';
-import { nodeLists } from '../../libraries/functions';
+import { nodeListFunctions } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { contains } from '../../text/positions';
@@ -19,16 +19,16 @@ export default {
   onlyInCluster: true,
   hasSuggestions: true,
   triggers: {
-    calls: [...nodeLists, 'Node.ping', 'Node.connect', ':net_adm.ping'],
+    calls: [...nodeListFunctions, 'Node.ping', 'Node.connect', ':net_adm.ping'],
     words: ['nodedown'],
-    parts: quorumParts,
+    parts: quorumWordParts,
     pattern: halfPattern,
   },
 
   *check(file, { project }) {
     const reported = new Set<number>();
     for (const half of [...quorumComparisonsIn(file), ...namedQuorumsIn(file)]) {
-      if ('count' in half && !decidesForNodes(file, half)) continue;
+      if ('count' in half && !isNodeQuorum(file, half)) continue;
       const finding = findingFor(file, half, project);
       if (!finding || reported.has(finding.range.start)) continue;
       reported.add(finding.range.start);
@@ -37,7 +37,7 @@ export default {
   },
 } satisfies Rule;
 
-const causes = {
+const shrinkageMessages = {
   listed: 'This lists only the nodes that are currently visible.',
   probed: 'This keeps only the nodes that currently respond.',
   removed: 'This removes a node that is no longer visible.',
@@ -52,7 +52,7 @@ const branchesByInput = onceFor((clause: FunctionClause, file: FileFacts) => {
 });
 
 /** Whether the function branches on the quorum, and does the same on either side. */
-function decidesNothing(file: FileFacts, { bound }: HalfBased): boolean {
+function hasIdenticalBranches(file: FileFacts, { bound }: HalfThreshold): boolean {
   const clause = functionClauseOf(file, bound);
   const deciding = (clause && branchesByInput(clause, file).get(bound)) ?? [];
   return (
@@ -61,7 +61,7 @@ function decidesNothing(file: FileFacts, { bound }: HalfBased): boolean {
   );
 }
 
-function findingFor(file: FileFacts, half: HalfBased, project: ProjectFacts | undefined): Finding | undefined {
+function findingFor(file: FileFacts, half: HalfThreshold, project: ProjectFacts | undefined): Finding | undefined {
   const total = actualTotal(file, half);
   const source = shrinkageOf(file, total, project?.code);
   if (!source) return undefined;
@@ -69,11 +69,11 @@ function findingFor(file: FileFacts, half: HalfBased, project: ProjectFacts | un
   const range = contains(half.bound.range, half.total.range) ? half.bound.range : total.range;
   return {
     range,
-    ...((countsPickedNodes(file, total, project?.code) || decidesNothing(file, half)) && { severity: 'info' }),
+    ...((countsPickedNodes(file, total, project?.code) || hasIdenticalBranches(file, half)) && { severity: 'info' }),
     message:
       'Quorum computed from the reachable nodes: their number shrinks in a partition, so both sides have a majority. Use the configured cluster size.',
     ...(!(source.expr && contains(range, listed)) && {
-      related: [{ message: causes[source.found], range: listed, ...(path !== file.path && { path }) }],
+      related: [{ message: shrinkageMessages[source.found], range: listed, ...(path !== file.path && { path }) }],
     }),
   };
 }

@@ -1,18 +1,27 @@
-import { countsAbsent, decidesForNodes } from '../../analysis/nodes/counted-nodes';
+import { countsAbsent, isNodeQuorum } from '../../analysis/nodes/counted-nodes';
 import {
+  alwaysRequires,
+  describeForMessage,
   halfPattern,
-  isOperand,
+  isOperatorExpr,
   namedQuorumsIn,
-  needsOnly,
   quorumComparisonsIn,
-  quorumParts,
-  shortName,
+  quorumWordParts,
 } from '../../analysis/nodes/quorum';
 import type { QuorumComparison } from '../../analysis/nodes/quorum-comparison';
 import { callingClausesOf, resultsOf } from '../../analysis/values/data-flow';
 import { wordsOf } from '../../analysis/values/name-words';
 import { originsOf } from '../../analysis/values/origins';
-import { callsTo, type FileFacts, type FunctionDef, fullNameOf, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../elixir/facts';
+import {
+  ancestorPairsOf,
+  callsTo,
+  type FileFacts,
+  type FunctionDef,
+  fullNameOf,
+  functionClauseOf,
+  parentOf,
+  textOf,
+} from '../../elixir/facts';
 import { type Expr, isAtom } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
 import { majorityFix, majoritySuggestions } from './edits/majority';
@@ -25,17 +34,17 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
-  triggers: { parts: quorumParts, pattern: halfPattern },
+  triggers: { parts: quorumWordParts, pattern: halfPattern },
 
   *check(file, context) {
     const compared = new Set<number>();
     for (const comparison of quorumComparisonsIn(file)) {
       compared.add(comparison.bound.id);
       const { expr, operator, total, bound, through } = comparison;
-      if (operator === '==' || !needsOnly(comparison, 'half')) continue;
+      if (operator === '==' || !alwaysRequires(comparison, 'half')) continue;
       const excuse = whyHalfIsEnough(file, comparison);
-      const namesOthers = [...wordsOf(comparison.count, ...through)].some((word) => others.test(word));
-      if (excuse || namesOthers || commentSaysOthers(file, expr)) {
+      const namesOthers = [...wordsOf(comparison.count, ...through)].some((word) => otherNodesWordPattern.test(word));
+      if (excuse || namesOthers || commentExcludesSelf(file, expr)) {
         const silencedBy = excuse ? { message: excuse, range: expr.range } : undefined;
         yield { range: expr.range, message: messageForOthers, severity: 'info', strict: namesOthers, silencedBy };
         continue;
@@ -43,21 +52,27 @@ export default {
       const fix = majorityFix(file, comparison, context.project);
       yield {
         range: expr.range,
-        message: messageFor(shortName(file, total, 'members')),
+        message: messageFor(describeForMessage(file, total, 'members')),
         ...(through.length > 0 && { related: [{ message: 'Half is computed here.', range: bound.range }] }),
         ...(!fix
           ? { suggestions: () => majoritySuggestions(file, comparison, context.project) }
-          : tellsCasesApart(file, comparison, context)
+          : mayDependOnTie(file, comparison, context)
             ? { suggestions: () => [{ ...fix, class: 'fix' as const, caveat: 'Check the code that handles a tie.' }] }
             : { fix }),
       };
     }
     for (const quorum of namedQuorumsIn(file)) {
       const { bound, total, name, value } = quorum;
-      if (compared.has(bound.id) || isQuorum(total) || others.test(name.split('_').at(-1) ?? '') || !needsOnly(quorum, 'half')) continue;
+      if (
+        compared.has(bound.id) ||
+        isQuorum(total) ||
+        otherNodesWordPattern.test(name.split('_').at(-1) ?? '') ||
+        !alwaysRequires(quorum, 'half')
+      )
+        continue;
       // As an operand the half may be used correctly, as in `count > half`.
-      if (quorum.uses().some((use) => isOperand(parentOf(file, use)))) continue;
-      const message = messageFor(shortName(file, total, 'members'));
+      if (quorum.uses().some((use) => isOperatorExpr(parentOf(file, use)))) continue;
+      const message = messageFor(describeForMessage(file, total, 'members'));
       const uses = usesOfNumber(file, bound, context.project);
       const isIndex = uses.includes('index') && !uses.includes('reached');
       const silencedBy = isIndex ? { message: 'The half is used as an index, and not as a count.', range: bound.range } : undefined;
@@ -75,7 +90,7 @@ function messageFor(total: string): string {
 function whyHalfIsEnough(file: FileFacts, comparison: QuorumComparison): string | undefined {
   const { count, total } = comparison;
   const isTime = count.kind === 'call' && /^(?:DateTime|NaiveDateTime|Time|Date|System)$/.test(count.module ?? '');
-  if (isTime || isQuorum(total) || !decidesForNodes(file, comparison)) return 'Nothing shows that this is half of the members.';
+  if (isTime || isQuorum(total) || !isNodeQuorum(file, comparison)) return 'Nothing shows that this is half of the members.';
   if (countsAbsent(comparison) || halfIsRefused(file, comparison)) return 'Reaching half only blocks the step.';
   if (originsOf(file, count).some((origin) => origin.kind === 'nodes' && !origin.self)) return 'The count leaves out this node.';
   return decidesTies(file, comparison) ? 'The same function also checks for more than half.' : undefined;
@@ -87,11 +102,11 @@ const isQuorum = (total: Expr): boolean => ['quorum', 'majority'].some((word) =>
 /** Whether reaching half only leads to an error. Requiring more would then let both sides of a tie proceed. */
 function halfIsRefused(file: FileFacts, { expr, refuses }: QuorumComparison): boolean {
   const parent = parentOf(file, expr);
-  if (parent?.kind === 'if' && parent.condition === expr) return fails(refuses ? parent.alternative : parent.consequent);
-  return parent?.kind === 'clause' && !refuses && fails(parent.body);
+  if (parent?.kind === 'if' && parent.condition === expr) return alwaysFails(refuses ? parent.alternative : parent.consequent);
+  return parent?.kind === 'clause' && !refuses && alwaysFails(parent.body);
 }
 
-function fails(branch: Expr | undefined): boolean {
+function alwaysFails(branch: Expr | undefined): boolean {
   const ends = branch ? resultsOf(branch).map((end) => (end.kind === 'tuple' ? end.items[0] : end)) : [undefined];
   return ends.every((end) => isAtom(end, 'error') || (end?.kind === 'call' && end.name === 'raise'));
 }
@@ -100,23 +115,25 @@ function fails(branch: Expr | undefined): boolean {
  * Whether other code may depend on the result for exactly half: it runs another test on the votes, or uses the result in a `case` or
  * `cond`.
  */
-function tellsCasesApart(file: FileFacts, comparison: QuorumComparison, { project }: Context): boolean {
+function mayDependOnTie(file: FileFacts, comparison: QuorumComparison, { project }: Context): boolean {
   const { expr, refuses } = comparison;
   for (const other of quorumComparisonsIn(file)) {
     if (other.operator === '==') return true;
-    const isAlike = other.refuses === refuses && needsOnly(other, 'half');
-    if (!isAlike && (countsTheSame(file, other, comparison) || askedByOne(file, other, comparison))) return true;
+    const isAlike = other.refuses === refuses && alwaysRequires(other, 'half');
+    if (!isAlike && (countsTheSame(file, other, comparison) || areUsedBySameFunction(file, other, comparison))) return true;
   }
   const def = functionClauseOf(file, expr)?.def;
   const name = def ? fullNameOf(def) : '';
   if ([expr, ...callsTo(file, [name])].some((answer) => choosesCase(file, answer))) return true;
-  return project?.code.gatherCalling(name, weighedIn).some(({ path, names }) => path !== file.path && names.includes(name)) ?? false;
+  return (
+    project?.code.gatherCalling(name, tieSensitiveCalleesIn).some(({ path, names }) => path !== file.path && names.includes(name)) ?? false
+  );
 }
 
 /**
  * Returns the called functions whose result selects a `case` or `cond` branch, or all of them if the file has its own quorum comparison.
  */
-function weighedIn(file: FileFacts) {
+function tieSensitiveCalleesIn(file: FileFacts) {
   const counts = quorumComparisonsIn(file).length > 0;
   const names = [...file.calls].flatMap(([name, calls]) => (counts || calls.some((call) => choosesCase(file, call)) ? name : []));
   return [{ path: file.path, names }];
@@ -124,7 +141,7 @@ function weighedIn(file: FileFacts) {
 
 /** Whether the value is part of a `cond` condition or a `case` subject. */
 function choosesCase(file: FileFacts, answer: Expr): boolean {
-  for (const [e, below] of stepsUpFrom(file, answer)) {
+  for (const [e, below] of ancestorPairsOf(file, answer)) {
     if (e.kind === 'clause' && e.body === below) return false;
     if (e.kind === 'cond' || e.kind === 'case') return true;
   }
@@ -132,10 +149,10 @@ function choosesCase(file: FileFacts, answer: Expr): boolean {
 }
 
 /** Matches words that suggest a count without this node, for which half is enough. A name is no proof, so it only lowers the severity. */
-const others = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups?|slaves?)$/;
+const otherNodesWordPattern = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups?|slaves?)$/;
 
 /** Whether a comment on this line or the one above states that the count excludes this node. */
-function commentSaysOthers(file: FileFacts, e: Expr): boolean {
+function commentExcludesSelf(file: FileFacts, e: Expr): boolean {
   const lineStart = file.text.lastIndexOf('\n', e.range.start - 1);
   const above = file.text.lastIndexOf('\n', lineStart - 1);
   const next = file.text.indexOf('\n', e.range.end);
@@ -151,7 +168,8 @@ function commentSaysOthers(file: FileFacts, e: Expr): boolean {
 /** Whether a function that uses this comparison also tests the same count for a majority, and so handles ties on purpose. */
 function decidesTies(file: FileFacts, comparison: QuorumComparison): boolean {
   return quorumComparisonsIn(file).some(
-    (other) => needsOnly(other, 'majority') && countsTheSame(file, other, comparison) && askedByOne(file, other, comparison),
+    (other) =>
+      alwaysRequires(other, 'majority') && countsTheSame(file, other, comparison) && areUsedBySameFunction(file, other, comparison),
   );
 }
 
@@ -162,13 +180,13 @@ function countsTheSame(file: FileFacts, one: QuorumComparison, other: QuorumComp
 }
 
 /** Whether one function uses both comparisons, directly or through a call. */
-function askedByOne(file: FileFacts, one: QuorumComparison, other: QuorumComparison): boolean {
-  const asking = askersOf(file, one.expr);
-  return [...askersOf(file, other.expr)].some((def) => asking.has(def));
+function areUsedBySameFunction(file: FileFacts, one: QuorumComparison, other: QuorumComparison): boolean {
+  const asking = functionAndCallersOf(file, one.expr);
+  return [...functionAndCallersOf(file, other.expr)].some((def) => asking.has(def));
 }
 
 /** Returns the function that contains `e`, and its callers. */
-function askersOf(file: FileFacts, e: Expr): ReadonlySet<FunctionDef | undefined> {
+function functionAndCallersOf(file: FileFacts, e: Expr): ReadonlySet<FunctionDef | undefined> {
   const def = functionClauseOf(file, e)?.def;
   return new Set([def, ...(def ? callingClausesOf(file, def).map((caller) => caller.def) : [])]);
 }

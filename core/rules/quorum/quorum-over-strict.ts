@@ -1,5 +1,5 @@
-import { countsAbsent, decidesForNodes } from '../../analysis/nodes/counted-nodes';
-import { halfPattern, needsOnly, quorumComparisonsIn, quorumParts, shortName } from '../../analysis/nodes/quorum';
+import { countsAbsent, isNodeQuorum } from '../../analysis/nodes/counted-nodes';
+import { alwaysRequires, describeForMessage, halfPattern, quorumComparisonsIn, quorumWordParts } from '../../analysis/nodes/quorum';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -8,15 +8,15 @@ export default {
   category: 'availability',
   severity: 'warning',
   strict: true,
-  triggers: { parts: quorumParts, pattern: halfPattern },
+  triggers: { parts: quorumWordParts, pattern: halfPattern },
 
   *check(file) {
     for (const comparison of quorumComparisonsIn(file)) {
       const { expr, total, bound, through } = comparison;
-      if (!needsOnly(comparison, 'over') || countsAbsent(comparison) || !decidesForNodes(file, comparison)) continue;
+      if (!alwaysRequires(comparison, 'over') || countsAbsent(comparison) || !isNodeQuorum(file, comparison)) continue;
       yield {
         range: expr.range,
-        message: `Quorum too large: this needs one more than a majority of ${shortName(file, total, 'members')}, so it tolerates one failure fewer. Use \`count >= div(n, 2) + 1\`.`,
+        message: `Quorum too large: this needs one more than a majority of ${describeForMessage(file, total, 'members')}, so it tolerates one failure fewer. Use \`count >= div(n, 2) + 1\`.`,
         ...(through.length > 0 && { related: [{ message: 'The quorum is computed here.', range: bound.range }] }),
       };
     }

@@ -1,7 +1,7 @@
 import { type CallSite, callSiteOf, placeOf, stepAt, stepsIn } from '../../analysis/calls/call-graph';
-import { someWayTo } from '../../analysis/solver/ways';
+import { findOnSomeCallPath } from '../../analysis/solver/call-paths';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import { ingredientsOf } from '../../analysis/values/data-flow';
+import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { type FileFacts, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -21,7 +21,7 @@ export default {
     for (const lock of pooledQueries(file, /\bpg_(?:try_)?advisory_lock/)) {
       const [site, unlock] = [callSiteOf(file, lock), unlocks.find(({ id }) => id >= lock.id) ?? unlocks[0]];
       if (!site || !unlock || unlock === lock) continue;
-      const pinned = someWayTo(code, site, (each) => keepsConnection(code, each) || undefined);
+      const pinned = findOnSomeCallPath(code, site, (each) => keepsConnection(code, each) || undefined);
       // A Repo that is passed in or started here may have a pool of one connection.
       const isOwnPool = stepsIn(code, site.function.module).some(({ calls }) => /\.(?:put_dynamic_repo|with_repo)$/.test(calls));
       yield {
@@ -42,7 +42,7 @@ const pooledQueries = (file: FileFacts, sql: RegExp): readonly Call[] =>
   file.exprs.filter((e): e is Call => {
     if (e.kind !== 'call' || !/^(?:query|one|all)!?$/.test(e.name)) return false;
     const query = e.module === 'Ecto.Adapters.SQL' ? e.args[1] : isRepo(e) && e.args[0];
-    const parts = query ? ingredientsOf(file, query) : [];
+    const parts = query ? dependenciesInFileOf(file, query) : [];
     return parts.some(({ kind, range }) => (kind === 'string' || kind === 'sigil') && sql.test(textOf(file, range)));
   });
 

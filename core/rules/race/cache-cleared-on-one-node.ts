@@ -1,7 +1,7 @@
 import { cacheChangedBy, cacheTriggers } from '../../analysis/stores/local-caches';
 import { summaryOf } from '../../analysis/summaries/summary-reads';
 import type { Rule } from '../../lint/rule';
-import { onOtherNodes } from './edits/cache';
+import { multicastSuggestions } from './edits/cache';
 
 export default {
   id: 'cache-cleared-on-one-node',
@@ -27,7 +27,7 @@ export default {
           ...(!project.replicas.some(({ count }) => count > 1) && { severity: 'info' as const }),
           message:
             'Stale cache on other nodes: this changes only the local cache, so they keep serving the old value. Broadcast the change and apply it on every node.',
-          suggestions: () => onOtherNodes(file, range),
+          suggestions: () => multicastSuggestions(file, range),
           unless: [
             { unless: 'the cache expires', cache },
             { unless: 'the cache holds no rows', cache },

@@ -1,40 +1,41 @@
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, type Part } from '../../elixir/facts';
+import { type CodeUnit, callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import { argumentsBehind, askedFor, namesIn } from './analysis/cache-keys';
+import { argumentsBehind, namesIn, queryFilterValues } from './analysis/cache-keys';
 
 /** Cache functions that look up an entry and compute it with a callback on a miss. */
-const fetching = functionsWhere(({ onMiss }) => onMiss === true);
+const readThroughFunctions = functionsWhere(({ onMiss }) => onMiss === true);
 
 export default {
   id: 'cache-key-omits-argument',
   summary: 'A cache key omits an argument that the cached query depends on.',
   category: 'consistency',
   severity: 'warning',
-  triggers: { words: ['cacheable'], calls: fetching },
+  triggers: { words: ['cacheable'], calls: readThroughFunctions },
 
   *check(file) {
-    for (const call of callsTo(file, fetching)) {
+    for (const call of callsTo(file, readThroughFunctions)) {
       const [key, make] = call.args.slice((libraryFunctionOf(call)?.value ?? 1) - 1);
       const clause = functionClauseOf(file, call);
       if (!key || make?.kind !== 'fn' || !clause) continue;
-      yield* omitted(file, clause, key, argumentsBehind(file, clause, key), [...descendants(make)]);
+      yield* omittedArgumentFindings(file, clause, key, argumentsBehind(file, clause, key), [...descendants(make)]);
     }
     for (const module of file.modules) {
-      for (const { key, clause } of decoratedIn(module)) yield* omitted(file, clause, key, namesIn(key), exprsIn(file, clause as Part));
+      for (const { key, clause } of cacheableClausesIn(module))
+        yield* omittedArgumentFindings(file, clause, key, namesIn(key), exprsIn(file, clause as CodeUnit));
     }
   },
 } satisfies Rule;
 
-function* omitted(
+function* omittedArgumentFindings(
   file: FileFacts,
   clause: FunctionClause,
   key: Expr,
   known: ReadonlySet<string>,
   code: readonly Expr[],
 ): Iterable<Finding> {
-  for (const asked of code.flatMap(askedFor)) {
+  for (const asked of code.flatMap(queryFilterValues)) {
     const [missing] = [...argumentsBehind(file, clause, asked)].filter((name) => !known.has(name));
     if (missing === undefined) continue;
     yield {
@@ -47,7 +48,7 @@ function* omitted(
 }
 
 /** Yields each clause annotated with `@decorate cacheable(key: …)`, and its key. */
-function* decoratedIn(module: ModuleDef): Iterable<{ readonly key: Expr; readonly clause: FunctionClause }> {
+function* cacheableClausesIn(module: ModuleDef): Iterable<{ readonly key: Expr; readonly clause: FunctionClause }> {
   const clauses = module.functions.flatMap((def) => def.clauses);
   for (const decorator of module.attributes.get('decorate') ?? []) {
     const key = decorator.kind === 'call' && decorator.name === 'cacheable' ? keyOf(decorator) : undefined;

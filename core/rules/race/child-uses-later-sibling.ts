@@ -1,8 +1,8 @@
-import { type CallSite, calleesOf, callSitesInFunction, depth, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
-import { someWayTo, waysTo } from '../../analysis/solver/ways';
+import { type CallSite, calleesOf, callSitesInFunction, libraryOf, maxCallDepth, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { callPathsTo, findOnSomeCallPath } from '../../analysis/solver/call-paths';
 import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
-import { described, perModule } from '../../analysis/summaries/descriptions';
+import { lookUpDescription, perModule } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import type { Summary } from '../../analysis/summaries/summary';
 import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
@@ -15,9 +15,9 @@ import { type Child, childrenIn } from '../../project/children';
 import { restartIn, startedOnDemand } from '../../project/on-demand';
 import { isAtStart } from '../../project/usage/startup';
 import { contains, type Range } from '../../text/positions';
-import { looksFirst } from './analysis/endpoints';
+import { callsWhereis } from './analysis/endpoints';
 import { namedTablesOf } from './analysis/stores';
-import { listAround, moveBehind } from './edits/child-order';
+import { listAround, moveItemsAfter } from './edits/child-order';
 
 export default {
   id: 'child-uses-later-sibling',
@@ -31,7 +31,7 @@ export default {
   *check(file, context) {
     if (!context.project || roleOf(file.path) !== 'production') return;
     const code = codeAround(file, context.project);
-    for (const children of listsOf(file)) {
+    for (const children of childrenByClause(file)) {
       yield* registriesStoppedFirst(code, file, children);
       const owners = new Map<string, number>();
       for (const [at, { module }] of children.entries()) for (const name of [module, ...namedTablesOf(code, module)]) owners.set(name, at);
@@ -44,7 +44,7 @@ export default {
         const isNeeded = between.some((child) => usesAtStart(code, child.module).some(({ name }) => owners.get(name) === at));
         yield {
           range,
-          suggestions: () => (isNeeded ? [] : startAfter(file, range, other.range)),
+          suggestions: () => (isNeeded ? [] : startAfterSuggestions(file, range, other.range)),
           // Group by the later child: starting it earlier resolves the findings of all children that use it.
           cause: String(other.range.start),
           message: `Startup order race: this child uses \`${lastPart(other.module)}\`, which starts later and may not be running yet. Move this child after it in the list.`,
@@ -71,14 +71,14 @@ function* registriesStoppedFirst(code: Code, file: FileFacts, children: readonly
     if (!list) continue;
     for (const child of registry.module === 'Registry' ? (earlier.get(list) ?? []) : []) {
       const started = startedOnDemand(code).filter(({ supervisor, restart }) => supervisor === nameOf(child) && restart !== 'temporary');
-      const joined = [child, ...started].flatMap(({ module }) => described(file, code, module, registriesJoinedIn) ?? []);
+      const joined = [child, ...started].flatMap(({ module }) => lookUpDescription(file, code, module, registriesJoinedIn) ?? []);
       const use = joined.find(({ name }) => name === nameOf(registry));
       if (!use) continue;
       yield {
         range: child.range,
         message: `Child order race: \`${lastPart(nameOf(registry))}\` starts later and stops earlier than the processes that register in it. Move this child after it in the list.`,
         related: [{ message: 'A process registers here.', path: use.path, range: use.range }],
-        suggestions: () => (children[at - 1] === child ? startAfter(file, child.range, registry.range) : []),
+        suggestions: () => (children[at - 1] === child ? startAfterSuggestions(file, child.range, registry.range) : []),
       };
     }
     addToGroup(earlier, list, registry);
@@ -96,16 +96,16 @@ const registriesJoinedIn = (file: FileFacts) =>
     });
   });
 
-function startAfter(file: FileFacts, child: Range, other: Range): readonly Suggestion[] {
+function startAfterSuggestions(file: FileFacts, child: Range, other: Range): readonly Suggestion[] {
   const list = listAround(file, [child, other]);
   const [from = -1, to = -1] = [child, other].map((range) => list?.items.findIndex((item) => contains(item.range, range)));
   return list && from >= 0 && from < to
-    ? suggestFix('Start it after the child that it uses', moveBehind(file, list, list.items.slice(from, from + 1), to))
+    ? suggestFix('Start it after the child that it uses', moveItemsAfter(file, list, list.items.slice(from, from + 1), to))
     : [];
 }
 
 /** Returns the file's supervisor children, grouped by the function clause that lists them. */
-function listsOf(file: FileFacts): readonly (readonly Child[])[] {
+function childrenByClause(file: FileFacts): readonly (readonly Child[])[] {
   return [
     ...groupBy(childrenIn(file), ({ range }) => {
       const e = exprsAt(file, range).at(-1);
@@ -115,26 +115,26 @@ function listsOf(file: FileFacts): readonly (readonly Child[])[] {
 }
 
 /** A server or table that a process uses when it has just been started. */
-interface Use {
+interface StartupUse {
   readonly name: string;
   readonly site: CallSite;
 }
 
-const known = onceInCode<string, readonly Use[]>();
-const usesAtStart = (code: Code, module: string): readonly Use[] => known(code, module, () => findUses(code, module));
+const startupUsesCache = onceInCode<string, readonly StartupUse[]>();
+const usesAtStart = (code: Code, module: string): readonly StartupUse[] => startupUsesCache(code, module, () => findUses(code, module));
 
-function findUses(code: Code, module: string): readonly Use[] {
+function findUses(code: Code, module: string): readonly StartupUse[] {
   const functions = code.functionsOf(module);
   const callbacks = functions.filter(({ callback = '' }) => /^GenServer\.(?:init\/1|handle_(?:continue|info)\/2)$/.test(callback));
-  const messages = callbacks.length > 0 ? firstMessages(code, module) : [];
+  const messages = callbacks.length > 0 ? startupSelfMessages(code, module) : [];
   const isEarly = (site: CallSite): boolean =>
     site.function.name !== 'handle_info' || messages.includes(site.function.heads[stepAt(site).clause]?.[0] ?? '');
   // Code that catches exits, or looks the process up first, is prepared for its absence.
   const unprepared = (fn: Summary) => callSitesInFunction(fn).filter((site) => !stepAt(site).under.includes('catch'));
-  const inside = onceFor((fn: Summary) => (looksFirst(fn) ? [] : unprepared(fn)));
+  const inside = onceFor((fn: Summary) => (callsWhereis(fn) ? [] : unprepared(fn)));
   const callees = (site: CallSite) => (libraryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)).flatMap((fn) => inside(fn)));
   const starts = callbacks.flatMap(unprepared).filter(isEarly);
-  const ways = groupBy([...waysTo(starts, { callers: callees, limits: { hops: depth } })], ({ path }) => path.at(-1));
+  const ways = groupBy([...callPathsTo(starts, { callers: callees, limits: { hops: maxCallDepth } })], ({ path }) => path.at(-1));
   return [...ways.values()].flat().flatMap(({ site }) => {
     const [call, library] = [stepAt(site), libraryOf(code, stepAt(site))];
     const name = library && call.args[library.store ?? 0]?.constant;
@@ -144,14 +144,14 @@ function findUses(code: Code, module: string): readonly Use[] {
 }
 
 /** The time after a child's start, in milliseconds, during which its later siblings may not be running yet. */
-const moments = 5000;
+const startupWindowMs = 5000;
 
 /** The messages that a process sends itself when it starts, to arrive at once or soon. */
-function firstMessages(code: Code, module: string): readonly string[] {
+function startupSelfMessages(code: Code, module: string): readonly string[] {
   const sites = code.functionsOf(module).flatMap(callSitesInFunction);
   return sites.flatMap((site) => {
     const { calls, args } = stepAt(site);
-    const isSoon = calls === 'Process.send_after' ? Number(args[2]?.constant) <= moments : /^(?:Kernel|Process)\.send$/.test(calls);
-    return (isSoon && someWayTo(code, site, isAtStart)?.function.module === module && args[1]?.constant) || [];
+    const isSoon = calls === 'Process.send_after' ? Number(args[2]?.constant) <= startupWindowMs : /^(?:Kernel|Process)\.send$/.test(calls);
+    return (isSoon && findOnSomeCallPath(code, site, isAtStart)?.function.module === module && args[1]?.constant) || [];
   });
 }

@@ -1,6 +1,6 @@
 import { schemaOf } from '../../analysis/stores/queries';
-import { described } from '../../analysis/summaries/descriptions';
-import { type Branch, branchesFor, takesError } from '../../analysis/values/result-branches';
+import { lookUpDescription } from '../../analysis/summaries/descriptions';
+import { type Branch, branchesFor, isErrorPattern } from '../../analysis/values/result-branches';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, isAtom, isVariable, keywordValue, valueOfPair } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -16,9 +16,9 @@ export default {
 
   *check(file, { project }) {
     for (const insert of file.exprs) {
-      if (insert.kind !== 'call' || !isIgnoring(insert)) continue;
+      if (insert.kind !== 'call' || !ignoresConflicts(insert)) continue;
       const schema = schemaOf(file, insert.args[0]);
-      const key = described(file, project?.code, schema, schemasDefinedIn)?.key;
+      const key = lookUpDescription(file, project?.code, schema, schemasDefinedIn)?.key;
       const branches = branchesFor(file, insert);
       const tests = branches.flatMap((branch) => nilTests(branch, key?.name ?? 'id'));
       const [test] = tests;
@@ -41,7 +41,7 @@ export default {
   },
 } satisfies Rule;
 
-function isIgnoring(insert: Call): boolean {
+function ignoresConflicts(insert: Call): boolean {
   const conflict = keywordValue(insert.args[1], 'on_conflict');
   return isRepo(insert) && /^insert!?$/.test(insert.name) && isAtom(conflict, 'nothing');
 }
@@ -60,6 +60,6 @@ function nilTests({ pattern, guard }: Branch, key: string): readonly Expr[] {
 
 /** Returns the lookup of a `schema` row in a branch that handles an error. */
 function lookupAfterError(file: FileFacts, { pattern, body }: Branch, schema: string | undefined): Call | undefined {
-  if (!takesError(pattern) || schema === undefined) return undefined;
+  if (!isErrorPattern(pattern) || schema === undefined) return undefined;
   return callsBelow(body).find((e) => readsOneRow(e) && schemaOf(file, e.args[0]) === schema);
 }

@@ -1,21 +1,25 @@
-import { findIn, isCall, placeOf } from '../../analysis/calls/call-graph';
-import { requests } from '../../analysis/calls/external-effects';
+import { findInExpr, isSiteOfCall, placeOf } from '../../analysis/calls/call-graph';
+import { externalRequestSearch } from '../../analysis/calls/external-effects';
 import { guardAt, lockTakenIn } from '../../analysis/stores/guards';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, collect } from '../../elixir/facts';
 import { callsBelow, isEnumeration } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isRepo, statementsIn, transactionOf, transactionText, writes } from './analysis/commits';
+import { isRepo, outermostCallsIn, rowWriteSearch, transactionOf, transactionText } from './analysis/commits';
 
 /** The call depth searched if the default depth finds no request. Such a long chain may never run, so its finding is only `info`. */
-const far = { hops: 5 };
+const deepSearchLimits = { hops: 5 };
 
 export default {
   id: 'effect-in-transaction',
   summary: 'An external request is sent inside a database transaction.',
   category: 'consistency',
   severity: 'warning',
-  triggers: { words: ['Repo', 'Multi'], pattern: transactionText, when: ({ reaches }) => reaches([transactionText, requests.word], far) },
+  triggers: {
+    words: ['Repo', 'Multi'],
+    pattern: transactionText,
+    when: ({ reaches }) => reaches([transactionText, externalRequestSearch.word], deepSearchLimits),
+  },
 
   *check(file, { project }) {
     const code = codeAround(file, project);
@@ -25,14 +29,14 @@ export default {
       // Before the first write there are no locks to keep, and nothing to roll back.
       let hasWritten = steps.some((step) => step.id < body.id && /^(?:insert|update|delete)/.test(step.name));
       const hasMore = steps.some((step) => step.callee.start > body.range.end && /^(?:insert|update|delete|run)/.test(step.name));
-      const statements = statementsIn(body);
-      const isNear = statements.some((at) => findIn(requests, code, file, at));
+      const statements = outermostCallsIn(body);
+      const isNear = statements.some((at) => findInExpr(externalRequestSearch, code, file, at));
       for (const at of statements) {
-        const does = hasWritten ? findIn(requests, code, file, at, isNear ? undefined : far.hops) : undefined;
-        hasWritten ||= findIn(writes, code, file, at) !== undefined;
+        const does = hasWritten ? findInExpr(externalRequestSearch, code, file, at, isNear ? undefined : deepSearchLimits.hops) : undefined;
+        hasWritten ||= findInExpr(rowWriteSearch, code, file, at) !== undefined;
         if (!does) continue;
         const later = statements.slice(statements.indexOf(at) + 1);
-        const mayFailAfter = hasMore || later.some((other) => findIn(writes, code, file, other));
+        const mayFailAfter = hasMore || later.some((other) => findInExpr(rowWriteSearch, code, file, other));
         const isRepeated = [...ancestorsOf(file, at)].some(isEnumeration);
         const lock = lockTakenIn(code, file, body);
         yield {
@@ -42,7 +46,7 @@ export default {
           ...((!isNear || (!mayFailAfter && !isRepeated)) && { severity: 'info' as const }),
           message:
             'External request in a transaction: a rollback cannot undo it, and locks stay held while it runs. Send it after the commit, or from a background job.',
-          ...(!isCall(does, at) && { related: [{ message: 'The request is sent here.', ...placeOf(does) }] }),
+          ...(!isSiteOfCall(does, at) && { related: [{ message: 'The request is sent here.', ...placeOf(does) }] }),
         };
         // Report once per transaction: later requests would be moved along with this one.
         break;

@@ -7,18 +7,18 @@ import type { Finding, Rule, Suggestion } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { type ChildList, childListsIn, orderOf, type Spec, specOf, withDescendants } from '../../project/start-order';
 import {
+  type ChildUse,
   drainsFirst,
+  endpointRoutesOf,
+  findChildUse,
   isDrainer,
   isSlowToStart,
   nameOf,
   needsEndpoint,
-  servedBy,
-  servedFrom,
-  standsAlone,
-  type Use,
-  useOf,
+  needsNoOtherChild,
+  requestHandlerOf,
 } from './analysis/endpoints';
-import { moveBehind, moveToEnd } from './edits/child-order';
+import { moveItemsAfter, moveToEnd } from './edits/child-order';
 
 export default {
   id: 'endpoint-before-dependency',
@@ -50,27 +50,27 @@ interface Siblings {
 }
 
 /** A sibling that is started after an endpoint whose requests use it. */
-interface Late {
+interface LateSibling {
   readonly endpoint: Expr;
   readonly sibling: Expr;
-  readonly use: Use;
+  readonly use: ChildUse;
   /** Whether the order merits a warning: the sibling is essential, does not need the endpoint, and requests are not drained first. */
   readonly isHarmful: boolean;
   readonly isDrained: boolean;
   needs(child: Expr): boolean;
 }
 
-function lateSiblingsOf({ project, list, specsOf }: Siblings, endpoint: Expr): readonly Late[] {
+function lateSiblingsOf({ project, list, specsOf }: Siblings, endpoint: Expr): readonly LateSibling[] {
   const { code } = project;
   const after = (child: Expr): readonly Expr[] => [...(list.later.get(child) ?? [])];
-  const module = after(endpoint).length > 0 ? specsOf(endpoint).flatMap((spec) => servedBy(code, spec) ?? [])[0] : undefined;
+  const module = after(endpoint).length > 0 ? specsOf(endpoint).flatMap((spec) => requestHandlerOf(code, spec) ?? [])[0] : undefined;
   if (module === undefined) return [];
-  const served = servedFrom(code, module);
+  const served = endpointRoutesOf(code, module);
   const needs = (child: Expr): boolean => specsOf(child).some((spec) => needsEndpoint(project, served, spec));
   const earlier = new Set([...list.later].flatMap(([child, later]) => (later.has(endpoint) ? specsOf(child).map(nameOf) : [])));
   return after(endpoint).flatMap((sibling) => {
-    const specs = specsOf(sibling).filter((spec) => !earlier.has(nameOf(spec)) && servedBy(code, spec) === undefined);
-    const uses = specs.flatMap((spec) => useOf(project, served, spec) ?? []);
+    const specs = specsOf(sibling).filter((spec) => !earlier.has(nameOf(spec)) && requestHandlerOf(code, spec) === undefined);
+    const uses = specs.flatMap((spec) => findChildUse(project, served, spec) ?? []);
     const use = uses.find(({ isVital }) => isVital) ?? uses[0];
     if (!use) return [];
     const between = after(endpoint).flatMap((child) => (after(child).includes(sibling) ? specsOf(child) : []));
@@ -81,16 +81,16 @@ function lateSiblingsOf({ project, list, specsOf }: Siblings, endpoint: Expr): r
   });
 }
 
-function findingOf(siblings: Siblings, first: Late, all: readonly Late[]): Finding {
+function findingOf(siblings: Siblings, first: LateSibling, all: readonly LateSibling[]): Finding {
   const { endpoint, sibling, use, isHarmful, isDrained, needs } = first;
-  const shown = ({ name }: Use): string => `\`${lastPart(name)}\``;
+  const shown = ({ name }: ChildUse): string => `\`${lastPart(name)}\``;
   const when = isDrained ? '' : ' and stops after it';
-  const remedy = needs(sibling) ? 'If it needs the endpoint, drain that in `prep_stop/1`.' : 'List it before the endpoint.';
+  const advice = needs(sibling) ? 'If it needs the endpoint, drain that in `prep_stop/1`.' : 'List it before the endpoint.';
   const late = [first, ...all].filter((each, at, some) => some.findIndex((other) => other.sibling === each.sibling) === at);
   return {
     range: endpoint.range,
     ...(!isHarmful && { severity: 'info' }),
-    message: `The endpoint starts before ${shown(use)}${when}: requests can fail during a deploy. ${remedy}`,
+    message: `The endpoint starts before ${shown(use)}${when}: requests can fail during a deploy. ${advice}`,
     related: late.flatMap(({ sibling, use }) => [
       { message: `${shown(use)} is started here.`, range: sibling.range },
       { message: `A request, channel or LiveView uses ${shown(use)} here.`, path: use.path, range: use.range },
@@ -103,7 +103,11 @@ function findingOf(siblings: Siblings, first: Late, all: readonly Late[]): Findi
  * Suggests moving the endpoints after the siblings they use. If a child in between needs an endpoint, moves the siblings up instead,
  * provided all can start first.
  */
-function suggestionsFor({ file, project, list: all, specsOf }: Siblings, first: Late, late: readonly Late[]): readonly Suggestion[] {
+function suggestionsFor(
+  { file, project, list: all, specsOf }: Siblings,
+  first: LateSibling,
+  late: readonly LateSibling[],
+): readonly Suggestion[] {
   const list = parentOf(file, first.endpoint);
   if (list?.kind !== 'list') return [];
   const own = late.filter(({ endpoint }) => list.items.includes(endpoint));
@@ -119,15 +123,15 @@ function suggestionsFor({ file, project, list: all, specsOf }: Siblings, first: 
     : endpoints.flatMap((each) => [...(all.later.get(each) ?? [])]);
   const title = 'Start the endpoint after the children that it uses';
   if (!passed.some(isNeeding)) {
-    if (isInList) return suggestFix(title, moveBehind(file, list, endpoints, to));
+    if (isInList) return suggestFix(title, moveItemsAfter(file, list, endpoints, to));
     if (!endpoints.some((each) => all.optional.has(each))) return suggestFix(title, ...moveToEnd(file, list, endpoints, all.root));
   }
   const moved: Expr[] = [];
   for (const [at, item] of list.items.slice(from + 1).entries()) {
     const isFree =
-      at === moved.length || childrenOf(item).every((child) => specsOf(child).every((spec) => standsAlone(project.code, spec)));
+      at === moved.length || childrenOf(item).every((child) => specsOf(child).every((spec) => needsNoOtherChild(project.code, spec)));
     if (indexes.includes(from + 1 + at) && isFree && !childrenOf(item).some(isNeeding)) moved.push(item);
   }
   const isWhole = own.every(({ sibling }) => moved.some((item) => childrenOf(item).includes(sibling)));
-  return isWhole ? suggestFix('Start the children that the endpoint uses first', moveBehind(file, list, moved, from - 1)) : [];
+  return isWhole ? suggestFix('Start the children that the endpoint uses first', moveItemsAfter(file, list, moved, from - 1)) : [];
 }

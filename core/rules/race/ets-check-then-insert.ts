@@ -1,5 +1,5 @@
 import { mayBeCallback } from '../../analysis/processes/entry-points';
-import { ownProcessOf, ranked } from '../../analysis/ranking';
+import { ownProcessGuardOf, rankRaceFinding } from '../../analysis/ranking';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { makesLineTooLong } from '../../lint/edits/basic';
@@ -9,9 +9,9 @@ import type { Fix, Rule } from '../../lint/rule';
 import { claimsIn } from './analysis/ets-claims';
 import { conditionalInserts, harmOf } from './analysis/ets-conditional-inserts';
 import { hasTableOption, isWritableByMany } from './analysis/stores';
-import { firstInsertSuggestions, insertFirst } from './edits/insert-new';
+import { insertNewFix, insertNewSuggestions } from './edits/insert-new';
 
-const harms = {
+const harmDescriptions = {
   'started twice': 'both start the same work',
   'counts lost': 'one resets the other’s count',
   'counter replaced': 'one replaces the other’s counter',
@@ -38,24 +38,24 @@ export default {
         !(harm === 'counter replaced' || (isWritableByMany(file, table) ?? makesPublicTables(file)))
       )
         continue;
-      const fix = insertFirst(file, found);
+      const fix = insertNewFix(file, found);
       const race = { write: insert, key, checked: [asked] };
-      yield ranked(file, project, race, {
+      yield rankRaceFinding(file, project, race, {
         range: insert.range,
-        silencedBy: ownProcessOf(file, insert),
-        message: `Check-then-insert race: two processes can both find the key missing, and ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ' or `:ets.update_counter/4`' : harm === 'two winners' ? ' and check its result' : ', or a lock'}.`,
+        silencedBy: ownProcessGuardOf(file, insert),
+        message: `Check-then-insert race: two processes can both find the key missing, and ${harmDescriptions[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ' or `:ets.update_counter/4`' : harm === 'two winners' ? ' and check its result' : ', or a lock'}.`,
         related: [{ message: 'The key is checked here.', range: asked.range }],
-        ...(fix && isLaidOut(file, fix)
+        ...(fix && needsNoReformatting(file, fix)
           ? { fix }
-          : { suggestions: () => (fix ? suggestFix(fix, ...fix.edits) : firstInsertSuggestions(codeAround(file, project), file, found)) }),
+          : { suggestions: () => (fix ? suggestFix(fix, ...fix.edits) : insertNewSuggestions(codeAround(file, project), file, found)) }),
       });
     }
     for (const { asked, write, table } of claimsIn(codeAround(file, project), file)) {
       if (mayBeCallback(file, write) || !isWritableByMany(file, table)) continue;
       const race = { write, checked: [asked], stake: asked.name === 'lookup' ? undefined : ({ kind: 'ownership' } as const) };
-      yield ranked(file, project, race, {
+      yield rankRaceFinding(file, project, race, {
         range: write.range,
-        silencedBy: ownProcessOf(file, write),
+        silencedBy: ownProcessGuardOf(file, write),
         about: `claim ${asked.id}`,
         message:
           'Check-then-act race: two processes can both read the old state of this row, and both claim it. Use `:ets.select_replace/2` and check that it returns 1.',
@@ -72,5 +72,5 @@ function makesPublicTables(file: FileFacts): boolean {
 }
 
 /** Whether the edits need no reformatting. Unlike suggestions, fixes are applied verbatim. */
-const isLaidOut = ({ text }: FileFacts, { edits }: Fix): boolean =>
+const needsNoReformatting = ({ text }: FileFacts, { edits }: Fix): boolean =>
   edits.every(({ range }) => wholeLines(text, range) && text.endsWith('end', range.end)) && !makesLineTooLong(text, edits);

@@ -1,7 +1,7 @@
-import { callSiteOf, findIn, libraryOf, searchFor } from '../../analysis/calls/call-graph';
-import { clientOr } from '../../analysis/calls/external-effects';
+import { callSiteOf, defineCallSearch, findInExpr, libraryOf } from '../../analysis/calls/call-graph';
+import { clientOrWordsPattern } from '../../analysis/calls/external-effects';
 import { isInOwnProcess } from '../../analysis/processes/entry-points';
-import { onEveryWayTo } from '../../analysis/solver/ways';
+import { findOnEveryCallPath } from '../../analysis/solver/call-paths';
 import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { originsOf } from '../../analysis/values/origins';
@@ -9,7 +9,7 @@ import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAtStart } from '../../project/usage/startup';
-import { tableOf } from './analysis/stores';
+import { tableCreationOf } from './analysis/stores';
 import { refillSuggestions } from './edits/ets';
 
 export default {
@@ -34,11 +34,11 @@ export default {
       const fill = read && fillAfter(file, clause, tables, clear);
       const site = fill && project && callSiteOf(file, clear);
       // Skip a refill that runs only at process start, when the table is empty anyway.
-      if (!fill || (site && onEveryWayTo(project.code, site, isAtStart))) continue;
+      if (!fill || (site && findOnEveryCallPath(project.code, site, isAtStart))) continue;
       told.add(clause);
       const end = functionClauseOf(file, fill) === clause ? fill.range.start : clause.clause.range.end;
       const between = callsIn(file, clause).filter(({ range }) => clear.range.start < range.start && range.start < end);
-      const isSlow = project && between.some((call) => findIn(waits, project.code, file, call));
+      const isSlow = project && between.some((call) => findInExpr(slowCallSearch, project.code, file, call));
       yield {
         range: clear.range,
         // Only `info` for a refill from memory, which takes microseconds, and for a test double in `lib`.
@@ -55,18 +55,20 @@ export default {
   },
 } satisfies Rule;
 
-const reads = 'lookup lookup_element member select select_count match match_object tab2list foldl first last'
+const etsReadFunctions = 'lookup lookup_element member select select_count match match_object tab2list foldl first last'
   .split(' ')
   .map((name) => `:ets.${name}`);
-const inserts = [':ets.insert/2', ':ets.insert_new/2'];
+const etsInsertFunctions = [':ets.insert/2', ':ets.insert_new/2'];
 
 /** Searches for slow calls: database reads and requests to external systems. */
-const waits = searchFor(clientOr('Repo'), (code, step) => /^(?:asks another system|reads rows)$/.test(libraryOf(code, step)?.does ?? ''));
+const slowCallSearch = defineCallSearch(clientOrWordsPattern('Repo'), (code, step) =>
+  /^(?:asks another system|reads rows)$/.test(libraryOf(code, step)?.does ?? ''),
+);
 
 /** Identifies the tables that a call may access: by constant name, or else by their `:ets.new` call. */
 function tablesOf(file: FileFacts, { args: [table] }: Call): readonly (string | Call)[] {
   const names = table ? namesOf(file, table) : [];
-  const created = table && names.length === 0 ? tableOf(file, table) : undefined;
+  const created = table && names.length === 0 ? tableCreationOf(file, table) : undefined;
   return created ? [created] : names;
 }
 
@@ -76,9 +78,9 @@ const namesOf = (file: FileFacts, table: Expr): readonly string[] =>
 /** Maps each table to its first read outside the owner process, unless that clause also inserts into the table, as on a cache miss. */
 const readsByOthers = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call> => {
   const found = new Map<string | Call, Call>();
-  const filling = groupBy(callsTo(file, inserts), (insert) => functionClauseOf(file, insert));
+  const filling = groupBy(callsTo(file, etsInsertFunctions), (insert) => functionClauseOf(file, insert));
   const looked = new Set<string | Call>();
-  for (const read of callsTo(file, reads)) {
+  for (const read of callsTo(file, etsReadFunctions)) {
     const fresh = tablesOf(file, read).filter((table) => !looked.has(table));
     if (fresh.length === 0 || isInOwnProcess(file, read)) continue;
     const filled = new Set(filling.get(functionClauseOf(file, read))?.flatMap((insert) => tablesOf(file, insert)));
@@ -94,13 +96,13 @@ const readsByOthers = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call
 function fillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (string | Call)[], clear: Call): Call | undefined {
   const later = callsIn(file, clause).filter((call) => precedes(file, clear, call));
   const run = new Set(exprsRunBy(file, later));
-  return callsTo(file, inserts).find(
-    (insert) => run.has(insert) && hasMany(file, insert) && tablesOf(file, insert).some((table) => tables.includes(table)),
+  return callsTo(file, etsInsertFunctions).find(
+    (insert) => run.has(insert) && insertsManyRows(file, insert) && tablesOf(file, insert).some((table) => tables.includes(table)),
   );
 }
 
 /** Whether the insert may write several rows: it is not given a single tuple, or runs in a loop. */
-function hasMany(file: FileFacts, insert: Call): boolean {
+function insertsManyRows(file: FileFacts, insert: Call): boolean {
   const rows = insert.args[1] && definitionOf(file, insert.args[1]);
   return rows?.kind !== 'tuple' || runInLoops(file).has(insert);
 }

@@ -1,4 +1,4 @@
-import { ranked } from '../../analysis/ranking';
+import { rankRaceFinding } from '../../analysis/ranking';
 import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { stakeOfValue } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
@@ -32,14 +32,14 @@ export default {
       const counting = updateCounter(code, file, update, updates);
       const fix = counting?.isPlain && counting.class === 'fix' && { title: counting.title, edits: counting.edits };
       const swap = `\`:ets.select_replace/2\` with a retry, or ${counter ? '`:ets.update_counter/4`' : 'serialise the writers'}`;
-      const remedy = counting ? '`:ets.update_counter/4`, or let one process write' : swap;
+      const advice = counting ? '`:ets.update_counter/4`, or let one process write' : swap;
       const mayLoseData = !sum && losesEntries(file, update, shared) && !mayHaveOneWriter(code, file, write.call);
       const stake = mayLoseData ? stakeOfValue(code, file, read.call, write.call, write.value) : undefined;
       const race = { ...write, read: read.call, write: write.call, stake, isApproximate: isRate(file, update) };
-      yield ranked(file, project, race, {
+      yield rankRaceFinding(file, project, race, {
         range: write.call.range,
         about: `write ${write.call.id}`,
-        message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${remedy}.`,
+        message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${advice}.`,
         ...(!counter && { severity: 'info' }),
         ...(!sum && (!mayLoseData || (stake && 'at' in stake)) && { strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],

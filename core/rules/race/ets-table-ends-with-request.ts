@@ -1,5 +1,5 @@
 import { type CallSite, callSiteOf, stepAt } from '../../analysis/calls/call-graph';
-import { type Entry, entriesOf, lifetimeOf } from '../../analysis/processes/entry-points';
+import { entryPointsOf, lifetimeOf, type ProcessEntryPoint } from '../../analysis/processes/entry-points';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { lostUpdates } from '../../analysis/stores/lost-updates';
 import type { Code } from '../../analysis/summaries/project-code';
@@ -22,13 +22,13 @@ export default {
       const site = hasTableOption(file, call, 'named_table') && !hasTableOption(file, call, 'heir') ? callSiteOf(file, call) : undefined;
       const name = site && stepAt(site).args[0]?.constant;
       if (!site || name === undefined) continue;
-      const entries = entriesOf(project.code, site);
+      const entries = entryPointsOf(project.code, site);
       const first = entries.find(lifetimeOf);
-      if (!first || entries.some(mayStay) || isCreatedElsewhere(project.code, name, site)) continue;
+      if (!first || entries.some(mayBeLongLived) || isCreatedElsewhere(project.code, name, site)) continue;
       yield {
         range: call.callee,
         about: name,
-        ...(!accumulates(file) && { severity: 'info' as const }),
+        ...(!accumulatesData(file) && { severity: 'info' as const }),
         message: `ETS table owned by a short-lived process: it is deleted when the ${lifetimeOf(first)} process that created it exits. Create it in \`Application.start/2\`.`,
         suggestions: () => tableOwnerSuggestions(project.code, file, call, name),
         related: [{ message: 'The call comes from here.', path: first.function.path, range: first.function.places.name }],
@@ -38,12 +38,12 @@ export default {
 } satisfies Rule;
 
 /** Whether the file accumulates data in ETS, such as counters. Unlike cache entries, such rows cannot be recomputed. */
-const accumulates = onceFor(
+const accumulatesData = onceFor(
   (file: FileFacts) => callsTo(file, [':ets.update_counter', ':ets.select_count']).length > 0 || lostUpdates(file, etsApi(file)).length > 0,
 );
 
 /** Whether the entry point may run in a long-lived process. An uncalled `start_link` counts, since supervisors call it implicitly. */
-function mayStay(entry: Entry): boolean {
+function mayBeLongLived(entry: ProcessEntryPoint): boolean {
   if (entry.kind === 'uncalled') return /^(?:start|start_link|child_spec)$/.test(entry.function.name);
   return entry.kind !== 'task' && lifetimeOf(entry) === undefined;
 }
@@ -56,7 +56,7 @@ function isCreatedElsewhere(code: Code, name: string, own: CallSite): boolean {
     .some((fn) =>
       fn.steps.some(
         ({ calls, args }, at) =>
-          calls === ':ets.new' && (args[0]?.constant ?? name) === name && entriesOf(code, { function: fn, at }).some(mayStay),
+          calls === ':ets.new' && (args[0]?.constant ?? name) === name && entryPointsOf(code, { function: fn, at }).some(mayBeLongLived),
       ),
     );
 }

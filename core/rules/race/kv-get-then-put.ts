@@ -1,10 +1,10 @@
 import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
-import { ranked } from '../../analysis/ranking';
+import { rankRaceFinding } from '../../analysis/ranking';
 import { isPrivateStore, isThreadedValue, usesDifferentKeys } from '../../analysis/stores/accessors';
-import { agentUpdates } from '../../analysis/stores/agent-updates';
+import { agentLostUpdates } from '../../analysis/stores/agent-updates';
 import { guardAt } from '../../analysis/stores/guards';
 import { changesValue, isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
-import { isNamed, isPairedByHelper, namedUpdates } from '../../analysis/stores/named-updates';
+import { accessorLostUpdates, isAccessorUpdate, isPairedByHelper } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { allOrigins, originsOf } from '../../analysis/values/origins';
@@ -14,7 +14,7 @@ import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isNamedHarmless, whyHarmless } from './analysis/harmless-updates';
 import { mayLoseUpdate, writesStore } from './analysis/store-words';
-import { atomicRemedyOf, isWritableByMany, libraryStores, overwriting, redisCommandOf } from './analysis/stores';
+import { atomicAdviceOf, isWritableByMany, libraryStores, overwritingFunctions, redisCommandOf } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
 
@@ -26,7 +26,7 @@ export default {
   hasSuggestions: true,
   isFallback: true,
   triggers: {
-    calls: ['Agent.update', 'Agent.cast', ...functionsWhere(({ commands }) => commands), ...overwriting],
+    calls: ['Agent.update', 'Agent.cast', ...functionsWhere(({ commands }) => commands), ...overwritingFunctions],
     parts: writeVerbs.split('|'),
     pattern: writesStore,
     when: ({ text }) => mayLoseUpdate(text),
@@ -38,32 +38,32 @@ export default {
       .flatMap((api) => lostUpdates(file, api))
       .filter(({ read, write }) => changesValue(file, write.value, read.call))
       .filter(({ write }) => !(libraryFunctionOf(write.call)?.settled && mayBeCallback(file, write.call)));
-    const updates = [...known, ...namedUpdates(code, file), ...agentUpdates(file)];
+    const updates = [...known, ...accessorLostUpdates(code, file), ...agentLostUpdates(file)];
     for (const update of updates) {
-      const unmet = whyHarmless(file, update, updates) ?? unmetCondition(code, file, update, Boolean(project?.package));
+      const unmet = whyHarmless(file, update, updates) ?? whyNoRace(code, file, update, Boolean(project?.package));
       const { read, write } = update;
-      const [got, put] = isNamed(update)
+      const [got, put] = isAccessorUpdate(update)
         ? [update.reading, update.writing].map(({ name, call }) => (call.name === `${name}!` ? call.name : name))
         : [read, write].map(({ call }) => redisCommandOf(file, call)?.verb ?? call.name);
-      const expected = isNamed(update) ? update.expected : undefined;
-      const remedy = atomicRemedyOf(file, update);
+      const expected = isAccessorUpdate(update) ? update.expected : undefined;
+      const advice = atomicAdviceOf(file, update);
       const defect = `Lost update: \`${got}\` followed by \`${put}\` is not atomic.`;
       const race = { ...write, read: read.call, write: write.call };
-      yield ranked(file, project, race, {
+      yield rankRaceFinding(file, project, race, {
         range: write.call.range,
         silencedBy: unmet
           ? guardAt(file, read.call, unmet)
           : expected && guardAt(file, expected, 'The write is a compare-and-set: it is given what was read.'),
         about: `read ${read.call.id}`,
         ...(isOnArray(write.call) && { formerRule: 'atomics-read-modify-write' }),
-        message: `${defect} Use ${remedy ?? 'an atomic update, a compare-and-set or a lock'}.`,
+        message: `${defect} Use ${advice ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
         suggestions: () => lostUpdateSuggestions(code, file, update, updates, project),
         ...((isOneOff(file, write.call) ||
           (libraryFunctionOf(write.call)?.settled && !(write.value && isSumOf(file, write.value, read.call))) ||
           isNamedHarmless(file, update) ||
-          (isNamed(update) && isPairedByHelper(file, update)) ||
-          isGivenArray(file, write.call) ||
+          (isAccessorUpdate(update) && isPairedByHelper(file, update)) ||
+          isArrayInStruct(file, write.call) ||
           mayHaveOneWriter(code, file, write.call)) && {
           severity: 'info',
         }),
@@ -77,7 +77,7 @@ const isOnArray = ({ module }: Call): boolean => module === ':atomics' || module
 /**
  * Whether the `:atomics` or `:counters` array comes from inside a data structure. Such an array is often just one process's mutable array.
  */
-function isGivenArray(file: FileFacts, call: Call): boolean {
+function isArrayInStruct(file: FileFacts, call: Call): boolean {
   const [array] = call.args;
   return (
     isOnArray(call) &&
@@ -87,11 +87,12 @@ function isGivenArray(file: FileFacts, call: Call): boolean {
 }
 
 /** Returns the reason why the update cannot be lost, if there is one. `--why` shows it. */
-function unmetCondition(code: Code, file: FileFacts, update: LostUpdate, isPackage: boolean): string | undefined {
+function whyNoRace(code: Code, file: FileFacts, update: LostUpdate, isPackage: boolean): string | undefined {
   const { module, args } = update.write.call;
   if (module === ':ets' && args[0] && isWritableByMany(file, args[0]) === false) return 'Only its owner can write this table.';
-  if (isNamed(update) && usesDifferentKeys(code, file, update)) return 'The read and the write use different keys or stores.';
-  if (isNamed(update) && isThreadedValue(code, file, update)) return 'The value is part of a data structure that the caller passes along.';
+  if (isAccessorUpdate(update) && usesDifferentKeys(code, file, update)) return 'The read and the write use different keys or stores.';
+  if (isAccessorUpdate(update) && isThreadedValue(code, file, update))
+    return 'The value is part of a data structure that the caller passes along.';
   // A package's callers are unknown, so do not rely on the call graph.
   return isPrivateStore(isPackage ? undefined : code, file, update) ? 'Only the process that creates this store uses it.' : undefined;
 }

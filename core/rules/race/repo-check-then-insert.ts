@@ -1,9 +1,9 @@
 import { callSitesIn, placeOf, stepAt } from '../../analysis/calls/call-graph';
-import { requests } from '../../analysis/calls/external-effects';
-import { ownProcessOf, ranked } from '../../analysis/ranking';
+import { externalRequestSearch } from '../../analysis/calls/external-effects';
+import { ownProcessGuardOf, rankRaceFinding } from '../../analysis/ranking';
 import { guardAt } from '../../analysis/stores/guards';
 import { transactionAround } from '../../analysis/stores/locks';
-import { described, perFunction } from '../../analysis/summaries/descriptions';
+import { lookUpDescription, perFunction } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
@@ -12,48 +12,48 @@ import type { Rule } from '../../lint/rule';
 import { type Uniqueness, uniquenessIn } from '../../project/indexes';
 import type { ProjectFacts } from '../../project/project';
 import { stakeOfInsert } from './analysis/repeated-steps';
-import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './analysis/repo-conditional-inserts';
+import { type ConditionalInsert, conditionalInserts, repoInsertPattern, repoLookupPattern } from './analysis/repo-conditional-inserts';
 import { fieldOf } from './analysis/row-checks';
 import { schemasDefinedIn } from './analysis/schemas';
-import { firstRowSuggestions } from './edits/upsert';
+import { upsertOrRetrySuggestions } from './edits/upsert';
 
 export default {
   id: 'repo-check-then-insert',
   summary: 'A row is inserted after a lookup finds none, and two requests can both find none.',
   category: 'consistency',
   severity: 'warning',
-  triggers: { words: ['Repo'], when: ({ reaches }) => reaches([insertText, searchText], { hops: 2 }) },
+  triggers: { words: ['Repo'], when: ({ reaches }) => reaches([repoInsertPattern, repoLookupPattern], { hops: 2 }) },
 
   *check(file, { project }) {
     for (const found of conditionalInserts(file, project)) {
       const { asked, insert, raises, isUpsert, isByQuery } = found;
       const clause = functionClauseOf(file, insert);
       if (!clause) continue;
-      const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
-      const added = described(file, project?.code, { module: found.repo, name: 'prepare_query', arity: 3 }, columnsNamedIn);
+      const { table, key } = lookUpDescription(file, project?.code, found.schema, schemasDefinedIn) ?? {};
+      const added = lookUpDescription(file, project?.code, { module: found.repo, name: 'prepare_query', arity: 3 }, columnsNamedIn);
       const index = uniquenessOf(project, table, found, key?.name, added);
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
-      const refused = isSafe !== false && (isRescued || !raises) ? guardAt(file, insert, refusal(isSafe)) : undefined;
+      const refused = isSafe !== false && (isRescued || !raises) ? guardAt(file, insert, duplicateRefusedMessage(isSafe)) : undefined;
       // `prepare_query/3` may filter by the index's other columns in code that is not analysed.
       const isCertain =
         isSafe === false && !isByQuery && !(index?.kind === 'wider' && project?.code.functionsNamed(`${found.repo}.prepare_query`)[0]);
-      const isLong = isCertain && waitsMeanwhile(codeAround(file, project), file, clause.clause.body, found);
+      const isLong = isCertain && hasRequestInRaceWindow(codeAround(file, project), file, clause.clause.body, found);
       const stake = isCertain ? stakeOfInsert(file, project, found) : undefined;
       // `FOR UPDATE` locks nothing where the lookup finds no row.
       const race = { write: insert, checked: [asked], stake, isProtectedBy: (locked: string) => locked !== found.schema };
-      yield ranked(file, project, race, {
+      yield rankRaceFinding(file, project, race, {
         range: insert.callee,
         silencedBy: isUpsert
           ? guardAt(file, insert, 'With `on_conflict:` the database decides between two inserts.')
-          : (refused ?? ownProcessOf(file, insert)),
+          : (refused ?? ownProcessGuardOf(file, insert)),
         ...(!isLong && { severity: 'info' as const }),
         message: `Check-then-insert race: ${consequenceOf(index, isByQuery)}`,
         // An upsert needs a non-partial unique index on the lookup columns. Without one, PostgreSQL rejects every insert.
         suggestions: () =>
           isByQuery || ((project || index) && index?.kind !== 'unique')
             ? []
-            : firstRowSuggestions(file, project, { ...found, columns: index?.columns ?? found.columns }, index !== undefined),
+            : upsertOrRetrySuggestions(file, project, { ...found, columns: index?.columns ?? found.columns }, index !== undefined),
         related: [{ message: 'The row is looked up here.', range: asked.callee }],
         ...(project && { unless: callSitesIn(file, insert).map((call) => ({ unless: 'only scripts run it', call }) as const) }),
       });
@@ -61,19 +61,19 @@ export default {
   },
 } satisfies Rule;
 
-const refusal = (isUnique: true | undefined): string =>
+const duplicateRefusedMessage = (isUnique: true | undefined): string =>
   `${isUnique ? 'A unique index refuses' : 'The migrations do not rule out a constraint that refuses'} the second row, and this insert does not crash on that.`;
 
 /** Whether an external request between the lookup and the insert or commit widens the race window from microseconds to seconds. */
-function waitsMeanwhile(code: Code, file: FileFacts, body: Expr, { asked, insert }: ConditionalInsert): boolean {
+function hasRequestInRaceWindow(code: Code, file: FileFacts, body: Expr, { asked, insert }: ConditionalInsert): boolean {
   const until = transactionAround(file, insert)?.range.end ?? insert.range.start;
-  const starts = knownRequests(code, body, () =>
-    callSitesIn(file, body).flatMap((site) => (requests(code, site) ? placeOf(site).range.start : [])),
+  const starts = requestOffsetsCache(code, body, () =>
+    callSitesIn(file, body).flatMap((site) => (externalRequestSearch(code, site) ? placeOf(site).range.start : [])),
   );
   return starts.some((start) => start > asked.callee.start && start < until && start !== insert.callee.start);
 }
 
-const knownRequests = onceInCode<Expr, readonly number[]>();
+const requestOffsetsCache = onceInCode<Expr, readonly number[]>();
 
 /** Returns, per function, the field names and atoms that it or its same-file callees mention. */
 const columnsNamedIn = (file: FileFacts) =>

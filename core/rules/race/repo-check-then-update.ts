@@ -1,4 +1,4 @@
-import { asOneOff, ownProcessOf, ranked, staysInOneServer } from '../../analysis/ranking';
+import { downgradeIfOneOff, ownProcessGuardOf, rankRaceFinding, staysInOneServer } from '../../analysis/ranking';
 import { guardAt, optimisticLockOf } from '../../analysis/stores/guards';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf } from '../../analysis/values/bindings';
@@ -6,11 +6,11 @@ import { dependenciesOf } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { doneTwice, noticedIn, raceOf } from './analysis/repeated-steps';
+import { observableEffectsIn, raceOf, worstRepeatedEffect } from './analysis/repeated-steps';
 import { claimBefore } from './analysis/row-claims';
 import { transitionsIn } from './analysis/row-transitions';
-import { readsOf, updateText } from './analysis/row-updates';
-import { protectorsOf } from './analysis/schemas';
+import { readsOf, repoUpdatePattern } from './analysis/row-updates';
+import { lockProtectionTest } from './analysis/schemas';
 import { mayHaveOneWriter } from './analysis/writers';
 import { rowLockSuggestions } from './edits/row-lock';
 
@@ -20,28 +20,28 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
-  triggers: { words: ['Repo'], when: ({ reaches }) => reaches([updateText], { hops: 2 }) },
+  triggers: { words: ['Repo'], when: ({ reaches }) => reaches([repoUpdatePattern], { hops: 2 }) },
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    const noticed = onceFor((clause: FunctionClause) => noticedIn(file, clause, project));
+    const noticed = onceFor((clause: FunctionClause) => observableEffectsIn(file, clause, project));
     for (const transition of transitionsIn(file, project)) {
       const { row, update, field, test, read } = transition;
       const clause = functionClauseOf(file, update);
       if (!clause) continue;
-      const twice = doneTwice(file, transition, noticed(clause), project);
-      const isTaken = !twice && read !== undefined && isAnyRow(file, read);
+      const twice = worstRepeatedEffect(file, transition, noticed(clause), project);
+      const isTaken = !twice && read !== undefined && picksNextFreeRow(file, read);
       const harmless =
         !twice && !isTaken ? guardAt(file, test, 'No step behind this check is known to do harm if it runs twice.') : undefined;
       const claim = claimBefore(file, transition, twice?.at ?? update);
-      const isProtectedBy = harmless ? undefined : protectorsOf(code, file, row);
+      const isProtectedBy = harmless ? undefined : lockProtectionTest(code, file, row);
       const race = { ...raceOf(file, project, transition, twice), checked: readsOf(file, row), isProtectedBy };
-      const finding = ranked(file, project, race, {
+      const finding = rankRaceFinding(file, project, race, {
         range: update.callee,
         silencedBy:
           harmless ??
           (claim && guardAt(file, claim, 'Only the request whose conditional update has changed the row gets past this.')) ??
-          (staysInOneServer(file, project, update) ? ownProcessOf(file, update) : optimisticLockOf(code, file, update, row)),
+          (staysInOneServer(file, project, update) ? ownProcessGuardOf(file, update) : optimisticLockOf(code, file, update, row)),
         about: String(test.range.start),
         ...((twice ? twice.isMild : isTaken && mayHaveOneWriter(code, file, update)) && { severity: 'info' as const }),
         message: twice
@@ -60,13 +60,13 @@ export default {
           ...(twice && twice.at !== update ? [{ message: 'This can run twice.', range: twice.at.callee }] : []),
         ],
       });
-      yield asOneOff(file, update, finding);
+      yield downgradeIfOneOff(file, update, finding);
     }
   },
 } satisfies Rule;
 
 /** Whether the query picks the same next row for every caller: it has `limit: 1`, and no pinned value comes from the caller. */
-function isAnyRow(file: FileFacts, read: Call): boolean {
+function picksNextFreeRow(file: FileFacts, read: Call): boolean {
   const made = [...dependenciesOf(file, read)];
   const isOne = made.some((e) => {
     const limit = e.kind === 'call' && e.name === 'limit' ? e.args.at(-1) : keywordValue(e, 'limit');

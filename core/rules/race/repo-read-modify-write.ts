@@ -1,21 +1,21 @@
 import { isInOwnProcess } from '../../analysis/processes/entry-points';
-import { asOneOff, ranked } from '../../analysis/ranking';
+import { downgradeIfOneOff, rankRaceFinding } from '../../analysis/ranking';
 import { optimisticLockOf } from '../../analysis/stores/guards';
-import { stakeOfField, valuableIn } from '../../analysis/stores/stakes';
+import { stakeOfField, valuableKindIn } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { wordsIn } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { checksOf, unguardedIncrements } from './analysis/row-checks';
 import { isChangedInMemory, isCheckedByCaller } from './analysis/row-history';
-import { fieldUpdates, isWorth, readsOf, spendable } from './analysis/row-updates';
-import { protectorsOf } from './analysis/schemas';
+import { fieldUpdates, isSpendable, readsOf, spendableWords } from './analysis/row-updates';
+import { lockProtectionTest } from './analysis/schemas';
 import { schemaOfRow } from './edits/ecto-query';
 import { harmOfReload, usesPrefixes } from './edits/reload';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
 
-const field = String.raw`\w{0,30}(?:${spendable.join('|')})\w{0,30}`;
+const spendableFieldSource = String.raw`\w{0,30}(?:${spendableWords.join('|')})\w{0,30}`;
 
 export default {
   id: 'repo-read-modify-write',
@@ -25,9 +25,9 @@ export default {
   hasSuggestions: true,
   triggers: {
     words: ['Repo'],
-    parts: spendable,
+    parts: spendableWords,
     pattern: new RegExp(
-      String.raw`(?:[Rr]epo|Multi)\.update\b|\binc:|\.${field}(?: \|\| 0\))?\s[-+]\s|\.(?:add|sub\w*)!?\([\w.]{1,60}\.${field}`,
+      String.raw`(?:[Rr]epo|Multi)\.update\b|\binc:|\.${spendableFieldSource}(?: \|\| 0\))?\s[-+]\s|\.(?:add|sub\w*)!?\([\w.]{1,60}\.${spendableFieldSource}`,
     ),
   },
 
@@ -42,14 +42,14 @@ export default {
       const stakes = [first, ...others].flatMap((sum) => stakeOfField(code, file, update, sum.field, sum.isMoney) ?? []);
       const stake = stakes.find((each) => !('at' in each)) ?? stakes[0];
       const checked = [...readsOf(file, row), ...(read ? [read] : [])];
-      const race = { write: update, checked, field, stake, isProtectedBy: protectorsOf(code, file, row) };
-      const finding = ranked(file, project, race, {
+      const race = { write: update, checked, field, stake, isProtectedBy: lockProtectionTest(code, file, row) };
+      const finding = rankRaceFinding(file, project, race, {
         range: value?.range ?? update.callee,
         silencedBy: optimisticLockOf(code, file, update, row),
         // One lock on the read covers every update that is computed from it.
         ...(read && { about: `${field} ${read.id}` }),
-        ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
-        message: `Lost update: a concurrent change to ${nounFor([field, ...others.map((other) => other.field)])} can be overwritten. ${remedyOf(increments.length > 0, checks.length > 0)}`,
+        ...([first, ...others].some(isSpendable) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
+        message: `Lost update: a concurrent change to ${formatFieldList([field, ...others.map((other) => other.field)])} can be overwritten. ${adviceFor(increments.length > 0, checks.length > 0)}`,
         suggestions: () => {
           const schema = schemaOfRow(code, file, row);
           const safe = usesPrefixes(code) || harmOfReload(code, file, update, schema.module) ? [] : increments;
@@ -61,31 +61,36 @@ export default {
         },
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       });
-      yield asOneOff(file, update, finding);
+      yield downgradeIfOneOff(file, update, finding);
     }
     for (const found of unguardedIncrements(code, file)) {
       const { update, field, test } = found;
-      const race = { write: update, checked: readsOf(file, test), field, stake: { kind: valuableIn(wordsIn(field)) ?? 'amount' } as const };
-      const finding = ranked(file, project, race, {
+      const race = {
+        write: update,
+        checked: readsOf(file, test),
+        field,
+        stake: { kind: valuableKindIn(wordsIn(field)) ?? 'amount' } as const,
+      };
+      const finding = rankRaceFinding(file, project, race, {
         range: update.callee,
-        ...(isWorth({ field, isMoney: false }) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
+        ...(isSpendable({ field, isMoney: false }) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
         message: `Check-then-update race: two requests can both pass the check of \`${field}\`, and both change it. Put the check into the \`where\`, and handle 0 updated rows.`,
         suggestions: () => guardedIncrementSuggestions(code, file, found),
         related: [{ message: 'The old value is checked here.', range: test.range }],
       });
-      yield asOneOff(file, update, finding);
+      yield downgradeIfOneOff(file, update, finding);
     }
   },
 } satisfies Rule;
 
-function remedyOf(canIncrement: boolean, isChecked: boolean): string {
+function adviceFor(canIncrement: boolean, isChecked: boolean): string {
   if (!canIncrement) return `Read the row with \`FOR UPDATE\`${isChecked ? ' before the check' : ''}, in one transaction with the update.`;
   return isChecked
     ? 'Use `update_all` with `inc:` and the check in its `where`, and handle 0 updated rows.'
     : 'Use `Repo.update_all` with `inc:`, or lock the row.';
 }
 
-function nounFor(fields: readonly string[]): string {
+function formatFieldList(fields: readonly string[]): string {
   const [first, second, third] = fields.map((field) => `\`${field}\``);
   if (second === undefined) return `${first}`;
   return third === undefined ? `${first} and ${second}` : `${first} and ${fields.length - 1} other fields`;

@@ -1,4 +1,4 @@
-import { callSitesIn, libraryOf, placeOf, searchFor } from '../../analysis/calls/call-graph';
+import { callSitesIn, defineCallSearch, libraryOf, placeOf } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
@@ -14,7 +14,7 @@ export default {
   severity: 'info',
   triggers: {
     words: ['init', 'handle_continue', 'start'],
-    when: ({ reaches }) => reaches([wipes.word], { from: ['init', 'handle_continue', 'start'] }),
+    when: ({ reaches }) => reaches([tableWipeSearch.word], { from: ['init', 'handle_continue', 'start'] }),
   },
 
   *check(file, { project }) {
@@ -22,9 +22,9 @@ export default {
     if (roleOf(file.path) !== 'production' || ['exqlite', 'esqlite'].some((name) => project?.dependencies.has(name))) return;
     const code = codeAround(file, project);
     for (const e of file.exprs) {
-      if (e.kind !== 'call' || !starting.test(functionClauseOf(file, e)?.def.callback ?? '')) continue;
+      if (e.kind !== 'call' || !startCallbackPattern.test(functionClauseOf(file, e)?.def.callback ?? '')) continue;
       const wipe = callSitesIn(file, e)
-        .map((site) => findOnEveryStart(wipes, code, site))
+        .map((site) => findOnEveryStart(tableWipeSearch, code, site))
         .find(Boolean);
       if (!wipe || isContinuedConditionally(code, file, e)) continue;
       const place = placeOf(wipe);
@@ -40,17 +40,17 @@ export default {
   },
 } satisfies Rule;
 
-const starting = /^(?:Application\.start\/2|GenServer\.(?:init\/1|handle_continue\/2))$/;
+const startCallbackPattern = /^(?:Application\.start\/2|GenServer\.(?:init\/1|handle_continue\/2))$/;
 
-const wipes = searchFor(/delete_all|clear_table|truncate|delete\s+from/i, isWipe);
+const tableWipeSearch = defineCallSearch(/delete_all|clear_table|truncate|delete\s+from/i, isWipe);
 
 /** Whether the call deletes every row of a table. */
 function isWipe(code: Code, { calls, args }: Step): boolean {
   if (libraryFunctions.get(calls)?.does === 'empties store') return true;
   const [source] = args;
   if (calls.endsWith('.delete_all') && libraryOf(code, { calls })?.does === 'changes rows') return /^[A-Z]/.test(source?.constant ?? '');
-  return /query!?$/.test(calls) && args.some(({ constant = '' }) => everyRow.test(constant));
+  return /query!?$/.test(calls) && args.some(({ constant = '' }) => deleteAllSql.test(constant));
 }
 
 /** Matches `TRUNCATE`, and `DELETE FROM` without a condition. */
-const everyRow = /\b(?:delete\s+from\s+[\w."]+\s*(?:;|$)|truncate\s)/i;
+const deleteAllSql = /\b(?:delete\s+from\s+[\w."]+\s*(?:;|$)|truncate\s)/i;

@@ -1,15 +1,15 @@
-import { findIn, isCall, placeOf, stepAt } from '../../analysis/calls/call-graph';
-import { keepsEntries } from '../../analysis/stores/local-caches';
+import { findInExpr, isSiteOfCall, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { hasLongLivedEntries } from '../../analysis/stores/local-caches';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { precedes } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
-import { type Early, mayBeEarly, statementsIn, tooEarly, writes } from './analysis/commits';
+import { mayHavePreCommitEffect, outermostCallsIn, type PreCommitEffect, preCommitEffectsIn, rowWriteSearch } from './analysis/commits';
 import { readerOf } from './analysis/listeners';
 import { afterCommitSuggestions, afterWriteSuggestions } from './edits/after-commit';
 
-const messages: Readonly<Record<Early['kind'], string>> = {
+const messages: Readonly<Record<PreCommitEffect['kind'], string>> = {
   'answered in transaction':
     "Response sent before commit: the client's next request may read the old rows. Send the response after the transaction.",
   'cleared in transaction':
@@ -25,12 +25,12 @@ export default {
   summary: 'A cache is invalidated, or other processes are notified, before the database change is committed.',
   category: 'consistency',
   severity: 'warning',
-  triggers: { words: ['Repo', 'Multi'], when: mayBeEarly },
+  triggers: { words: ['Repo', 'Multi'], when: mayHavePreCommitEffect },
 
   *check(file, { project }) {
     const seen = new Set<number>();
     const code = codeAround(file, project);
-    const all = tooEarly(file, project);
+    const all = preCommitEffectsIn(file, project);
     for (const early of all) {
       const { kind, at, does, body, write } = early;
       if (seen.has(at.id)) continue;
@@ -51,7 +51,7 @@ export default {
         suggestions: () =>
           body ? afterCommitSuggestions(code, file, body, together) : write ? afterWriteSuggestions(code, file, at, write) : [],
         related: [
-          ...(does && !isCall(does, at) ? [{ message: where, ...placeOf(does) }] : []),
+          ...(does && !isSiteOfCall(does, at) ? [{ message: where, ...placeOf(does) }] : []),
           ...(reader ? [{ message: 'A subscriber reads the database here.', ...placeOf(reader) }] : []),
         ],
       };
@@ -63,8 +63,10 @@ export default {
  * Whether harm is likely: a stale row would stay in the cache, or more writes follow the broadcast. An immediate commit usually beats any
  * subscriber's query.
  */
-function showsHarm(code: Code, file: FileFacts, { kind, at, does, body }: Early): boolean {
+function showsHarm(code: Code, file: FileFacts, { kind, at, does, body }: PreCommitEffect): boolean {
   if (!does) return false;
-  if (kind !== 'told in transaction') return keepsEntries(code, does);
-  return body !== undefined && statementsIn(body).some((later) => precedes(file, at, later) && findIn(writes, code, file, later));
+  if (kind !== 'told in transaction') return hasLongLivedEntries(code, does);
+  return (
+    body !== undefined && outermostCallsIn(body).some((later) => precedes(file, at, later) && findInExpr(rowWriteSearch, code, file, later))
+  );
 }

@@ -1,8 +1,8 @@
-import { type CallSite, callSiteOf, placeOf, runsElsewhere, stepAt } from '../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, placeOf, runsInOtherProcess, stepAt } from '../../analysis/calls/call-graph';
 import { isRunByMany } from '../../analysis/processes/entry-points';
-import { someWayTo } from '../../analysis/solver/ways';
+import { findOnSomeCallPath } from '../../analysis/solver/call-paths';
 import { lockOver } from '../../analysis/stores/guards';
-import { writersOf } from '../../analysis/stores/single-writer';
+import { productionEntryPointsOf } from '../../analysis/stores/single-writer';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { parameterBehind } from '../../analysis/values/bindings';
@@ -10,11 +10,11 @@ import { calledFunction, capturesOf, definitionOf } from '../../analysis/values/
 import { evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { keyOf } from '../../analysis/values/evaluation/value';
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
-import { keepsItems, returnedBy } from '../../analysis/values/flow/containers';
-import { each, everything } from '../../analysis/values/flow/parts';
+import { itemKeepingFunctions, returnedBy } from '../../analysis/values/flow/containers';
+import { everything, withPath } from '../../analysis/values/flow/parts';
 import { ancestorsOf, collect, exprsIn, type FileFacts, fullNameOf, functionsIn, textOf } from '../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, isAtom, isEnumeration, keywordValue } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
 import { isRepo } from './analysis/commits';
@@ -32,12 +32,12 @@ export default {
     // SQLite has one writer at a time.
     if (project?.dependencies.has('ecto_sqlite3') && !project.dependencies.has('postgrex')) return;
     const code = codeAround(file, project);
-    for (const { call, rows, target, conflict } of upsertsIn(file).slice(0, mostUpserts)) {
+    for (const { call, rows, target, conflict } of upsertsIn(file).slice(0, maxUpsertsPerFile)) {
       const site = callSiteOf(file, call);
-      const parts = partsOf(file, rows);
+      const parts = rowInputsOf(file, rows);
       if (!site || isOrdered(file, code, site, parts, target) || areDisjoint(parts)) continue;
-      const parallel = someWayTo(code, site, (way) => runsInParallel(code, way) || undefined);
-      const isOneJob = writersOf(code, site).every(({ function: fn }) => isUniqueWorker(code, fn.module));
+      const parallel = findOnSomeCallPath(code, site, (way) => runsInParallel(code, way) || undefined);
+      const isOneJob = productionEntryPointsOf(code, site).every(({ function: fn }) => isUniqueWorker(code, fn.module));
       if (!parallel && (isOneJob || !isRunByMany(code, file, call))) continue;
       // Deduplicating a batch or incrementing on conflict suggests that the same keys recur.
       const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || /\binc:|\+/.test(textOf(file, conflict.range));
@@ -46,7 +46,7 @@ export default {
         silencedBy: lockOver(file, project, { reads: [call], write: call }),
         message:
           'Deadlock between upserts: concurrent batches can lock shared rows in different orders, and one is aborted. Sort the rows by the conflict target.',
-        ...(!(parallel && repeats && !isScoped(file, parts, target)) && { severity: 'info' }),
+        ...(!(parallel && repeats && !hasConstantKeyColumn(file, parts, target)) && { severity: 'info' }),
         ...(parallel && { related: [{ message: 'Batches run concurrently here.', ...placeOf(parallel) }] }),
       };
     }
@@ -54,7 +54,7 @@ export default {
 } satisfies Rule;
 
 /** The maximum number of upserts checked per file, since each one's rows are traced through the whole file. */
-const mostUpserts = 25;
+const maxUpsertsPerFile = 25;
 
 interface Upsert {
   readonly call: Call;
@@ -67,7 +67,7 @@ interface Upsert {
 /** Returns the `insert_all` calls that update on conflict, and whose rows are neither a list literal nor a query. */
 const upsertsIn = (file: FileFacts): readonly Upsert[] =>
   collect(file.exprs, (call) => {
-    if (call.kind !== 'call' || call.name !== 'insert_all' || !(isRepo(call) || doesAny(call, 'inserts rows'))) return [];
+    if (call.kind !== 'call' || call.name !== 'insert_all' || !(isRepo(call) || hasAnyEffect(call, 'inserts rows'))) return [];
     const [rows, options] = [call.args.at(-2), optionsIn(file, call.args.at(-1))];
     const [given, columns] = [options.get('on_conflict'), options.get('conflict_target')];
     const conflict = given && definitionOf(file, given);
@@ -85,11 +85,11 @@ const upsertsIn = (file: FileFacts): readonly Upsert[] =>
   });
 
 /** Traces the inputs of the rows, including the keys by which they are sorted or deduplicated. */
-const operands: Flow<never> = {
+const rowInputsFlow: Flow<never> = {
   isComputed: true,
   through: (file, e) =>
-    e.kind === 'call' && keepsItems.test(calledName(e))
-      ? each(
+    e.kind === 'call' && itemKeepingFunctions.test(calledName(e))
+      ? withPath(
           e.args.flatMap((arg, at) => (at > 0 ? returnedBy(file, arg) : arg)),
           [everything],
         )
@@ -97,20 +97,22 @@ const operands: Flow<never> = {
 };
 
 /** Returns the expressions that the rows are computed from, nearest first, including those in same-file callers. */
-const partsOf = (file: FileFacts, rows: Expr): readonly Expr[] =>
-  traceBack(file, operands, [[rows, [everything]]]).visits.map(({ e }) => e);
+const rowInputsOf = (file: FileFacts, rows: Expr): readonly Expr[] =>
+  traceBack(file, rowInputsFlow, [[rows, [everything]]]).visits.map(({ e }) => e);
 
-const sorting = /^(?:Enum\.sort(?:_by)?|List\.keysort|:lists\.\w*sort|[\w.]+\.order_by)$/;
+const sortFunctions = /^(?:Enum\.sort(?:_by)?|List\.keysort|:lists\.\w*sort|[\w.]+\.order_by)$/;
 /** Matches map and set functions, which count as ordering: maps and sets of the same size enumerate keys in the same order. */
-const keying = /^(?:Enum\.(?:group_by|frequencies(?:_by)?)|Map\.(?:values|keys|to_list)|MapSet\.\w+)$/;
+const mapOrderFunctions = /^(?:Enum\.(?:group_by|frequencies(?:_by)?)|Map\.(?:values|keys|to_list)|MapSet\.\w+)$/;
 
-const isSort = (e: Expr): boolean => keywordValue(e, 'order_by') !== undefined || sorting.test(calledName(e));
+const isSort = (e: Expr): boolean => keywordValue(e, 'order_by') !== undefined || sortFunctions.test(calledName(e));
 
 /** Returns, per function, facts missing from its summary: whether it sorts, and where it starts tasks in a loop. */
 const traitsIn = (file: FileFacts) =>
   functionsIn(file).map((def) => {
     const exprs = def.clauses.flatMap((clause) => exprsIn(file, clause));
-    const tasks = exprs.filter((e) => e.kind === 'call' && doesAny(e, 'another process') && [...ancestorsOf(file, e)].some(isEnumeration));
+    const tasks = exprs.filter(
+      (e) => e.kind === 'call' && hasAnyEffect(e, 'another process') && [...ancestorsOf(file, e)].some(isEnumeration),
+    );
     return { name: fullNameOf(def), sorts: exprs.some(isSort), tasksInLoops: tasks.map(({ range }) => range) };
   });
 
@@ -125,12 +127,12 @@ function isOrdered(file: FileFacts, code: Code, site: CallSite, parts: readonly 
     if (e.kind !== 'call') return isSort(e);
     const name = calledName(e);
     const fields = name === 'Enum.sort_by' && e.args[1] && target.length > 0 ? fieldsIn(e.args[1]) : [];
-    if (sorting.test(name)) return fields.length === 0 || fields.some((field) => keys.includes(field));
-    return keying.test(name) || (!calledFunction(file, e) && code.defines(e.module ?? '') && sortsIn(name));
+    if (sortFunctions.test(name)) return fields.length === 0 || fields.some((field) => keys.includes(field));
+    return mapOrderFunctions.test(name) || (!calledFunction(file, e) && code.defines(e.module ?? '') && sortsIn(name));
   };
   const sortsFirst = (caller: CallSite): true | undefined =>
     (caller.function.path !== file.path && sortsIn(`${caller.function.module}.${caller.function.name}`)) || undefined;
-  return parts.some(orders) || someWayTo(code, site, sortsFirst) !== undefined;
+  return parts.some(orders) || findOnSomeCallPath(code, site, sortsFirst) !== undefined;
 }
 
 /** Whether the batches are chunks of a deduplicated list, and so share no rows. */
@@ -140,7 +142,7 @@ function areDisjoint(parts: readonly Expr[]): boolean {
 }
 
 /** Whether a conflict target column, such as an owner id, has one value for the whole batch. Different batches may then share no rows. */
-const isScoped = (file: FileFacts, parts: readonly Expr[], target: readonly string[]): boolean =>
+const hasConstantKeyColumn = (file: FileFacts, parts: readonly Expr[], target: readonly string[]): boolean =>
   parts.some((row) =>
     target.some((key) => {
       const value = keywordValue(row, key);
@@ -155,6 +157,8 @@ function runsInParallel(code: Code, site: CallSite): boolean {
   const { under } = stepAt(site);
   if (under.some((name) => /async_stream|^Flow\./.test(name)))
     return !fn.steps.some(({ args }) => args.at(-1)?.options?.max_concurrency === '1');
-  const loops = runsElsewhere(stepAt(site)) ? traitsOf(code, `${fn.module}.${fn.name}`).flatMap(({ tasksInLoops }) => tasksInLoops) : [];
+  const loops = runsInOtherProcess(stepAt(site))
+    ? traitsOf(code, `${fn.module}.${fn.name}`).flatMap(({ tasksInLoops }) => tasksInLoops)
+    : [];
   return loops.some((range) => contains(range, placeOf(site).range));
 }

@@ -1,11 +1,11 @@
-import { mayHaveHiddenClauses, takesMessage } from '../../analysis/processes/received-messages';
+import { hasClauseForMessage, mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
 
 /** Resolvers of `:global` that only send a message, by the size of the tuple that they send. */
-const notifying: Readonly<Record<string, 2 | 3>> = { random_notify_name: 2, notify_all_name: 3 };
+const messageSizeByResolver: Readonly<Record<string, 2 | 3>> = { random_notify_name: 2, notify_all_name: 3 };
 
 export default {
   id: 'global-conflict-message-unhandled',
@@ -19,7 +19,7 @@ export default {
       const size = resolver && sizeOf(resolver);
       const module = moduleOf(file, call);
       if (!resolver || !size || !module || ownRegistration(file, module)?.at !== call || mayHaveHiddenClauses(module)) continue;
-      if (takesMessage(file, module, 'global_name_conflict', size)) continue;
+      if (hasClauseForMessage(file, module, 'global_name_conflict', size)) continue;
       const sent = size === 2 ? '`{:global_name_conflict, name}`' : '`{:global_name_conflict, name, other_pid}`';
       yield {
         range: resolver.range,
@@ -30,5 +30,5 @@ export default {
 } satisfies Rule;
 
 function sizeOf(resolver: Expr): 2 | 3 | undefined {
-  return resolver.kind === 'capture' && resolver.module === ':global' ? notifying[resolver.name] : undefined;
+  return resolver.kind === 'capture' && resolver.module === ':global' ? messageSizeByResolver[resolver.name] : undefined;
 }

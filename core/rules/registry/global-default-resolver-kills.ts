@@ -2,8 +2,8 @@ import { exitTrapOf } from '../../analysis/processes/entry-points';
 import { isLogging } from '../../analysis/values/logging';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../elixir/facts';
 import { type Expr, statementsOf } from '../../elixir/ir';
-import type { Finding, Related, Rule } from '../../lint/rule';
-import { isSharedClusterName, namedStartsIn, ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
+import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
+import { clusterNameSharingOf, namedStartsIn, ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
 
 export default {
   id: 'global-default-resolver-kills',
@@ -19,18 +19,18 @@ export default {
       if (registry !== ':global' || resolver || !process) continue;
       const module = moduleOf(file, call);
       const isOwn = module !== undefined && ownRegistration(file, module)?.at === call;
-      yield finding(call.callee, isOwn ? cleanEndOf(file, module) : undefined);
+      yield finding(call.callee, isOwn ? cleanupEvidenceOf(file, module) : undefined);
     }
     for (const { clause, name } of namedStartsIn(file)) {
-      const isShared = name.registry === ':global' && isSharedClusterName(file, name) !== undefined;
+      const isShared = name.registry === ':global' && clusterNameSharingOf(file, name) !== undefined;
       const { module } = clause.def;
-      const end = isShared && !registrationsIn(file, module).some(({ resolver }) => resolver) ? cleanEndOf(file, module) : undefined;
+      const end = isShared && !registrationsIn(file, module).some(({ resolver }) => resolver) ? cleanupEvidenceOf(file, module) : undefined;
       if (end) yield finding(name.at.range, end);
     }
   },
 } satisfies Rule;
 
-function finding(range: Finding['range'], end: Related | undefined): Finding {
+function finding(range: Finding['range'], end: RelatedPlace | undefined): Finding {
   return {
     range,
     message: `When a partition heals, \`:global\` kills one of two processes with this name${end ? ' without cleanup' : ''}. Register with a resolver that lets it stop cleanly.`,
@@ -39,9 +39,9 @@ function finding(range: Finding['range'], end: Related | undefined): Finding {
 }
 
 /** Returns evidence that the process relies on a clean shutdown: work in `terminate/2`, or trapped exits. */
-function cleanEndOf(file: FileFacts, module: ModuleDef): Related | undefined {
+function cleanupEvidenceOf(file: FileFacts, module: ModuleDef): RelatedPlace | undefined {
   const terminate = findFunction(module, 'terminate', 2);
-  if (terminate?.clauses.some(({ clause }) => !statementsOf(clause.body).every(isPlain))) {
+  if (terminate?.clauses.some(({ clause }) => !statementsOf(clause.body).every(isTrivialStatement))) {
     return { message: '`terminate/2` does not run when the process is killed.', range: terminate.nameRange };
   }
   const trap = exitTrapOf(file, module);
@@ -49,4 +49,4 @@ function cleanEndOf(file: FileFacts, module: ModuleDef): Related | undefined {
 }
 
 /** Whether the statement is only an atom, a variable or a log call. */
-const isPlain = (e: Expr): boolean => e.kind === 'atom' || e.kind === 'variable' || isLogging(e);
+const isTrivialStatement = (e: Expr): boolean => e.kind === 'atom' || e.kind === 'variable' || isLogging(e);

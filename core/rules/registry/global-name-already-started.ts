@@ -1,33 +1,40 @@
 import { defineFlow } from '../../analysis/solver/flow';
-import { alreadyStarted, fatesOf } from '../../analysis/solver/outcomes';
-import { described } from '../../analysis/summaries/descriptions';
+import { alreadyStartedResult, outcomesAcrossFiles } from '../../analysis/solver/outcomes';
+import { lookUpDescription } from '../../analysis/summaries/descriptions';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { everything } from '../../analysis/values/flow/parts';
 import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
-import { doesAny, isGuarded, registries, wordsFor } from '../../libraries/functions';
-import { placedIn, suggestTemplate } from '../../lint/edits/code';
-import type { Context, Finding, Related, Rule } from '../../lint/rule';
+import { clusterRegistryModules, hasAnyEffect, leavesConflictsToCaller, moduleSearchWords } from '../../libraries/functions';
+import { suggestTemplate, withEditPath } from '../../lint/edits/code';
+import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
-import { isUnreachable, runsAlone, runsSeveral } from '../../project/evidence';
+import { isUnreachable, runsMultipleInstances, runsSingleInstance } from '../../project/evidence';
 import { isOnlyNodeOfItsName } from '../../project/node-names';
 import { childOf, type StartedChild, startedOnDemand } from '../../project/on-demand';
 import { exclusionOf } from '../../project/production';
 import type { ProjectFacts } from '../../project/project';
-import type { TakenAnswer } from '../../project/usage/already-started';
+import type { NameTakenResult } from '../../project/usage/already-started';
 import {
-  isOfThisNode,
-  isSharedClusterName,
+  clusterNameSharingOf,
+  isNodeSpecificName,
   type NamedStart,
-  nameBehind,
   namedStartsIn,
   nameOfStart,
   placeOfClusterName,
+  traceClusterName,
 } from '../../project/usage/cluster-names';
 import { missedLookupsIn } from './analysis/missed-lookups';
 import { restartOf } from './analysis/restarted-children';
-import { givenTheSameIn, onDemand, serversIn, singletonsBeside, staticChildren, templatesIn } from './analysis/supervised-starts';
+import {
+  childrenWithSharedArgumentIn,
+  countSiblingSingletons,
+  findRestartedOnDemandChild,
+  serversIn,
+  staticChildren,
+  templatesIn,
+} from './analysis/supervised-starts';
 import { standbyIn, standbySuggestions } from './edits/standby';
 
 export default {
@@ -39,13 +46,13 @@ export default {
   onlyInCluster: true,
   hasSuggestions: true,
   triggers: {
-    words: [...wordsFor(registries), 'via', 'via_tuple', 'via_name', 'global_name', 'cluster_name', 'start_child'],
+    words: [...moduleSearchWords(clusterRegistryModules), 'via', 'via_tuple', 'via_name', 'global_name', 'cluster_name', 'start_child'],
     pattern: /\bstart(?:_link|_monitor|_child|\()|child_spec|Supervisor/,
   },
 
   *check(file, context) {
     for (const start of namedStartsIn(file, context.project)) {
-      const finding = start.taken && start.taken.kind !== 'ignore' ? judged(file, start, start.taken, context) : undefined;
+      const finding = start.taken && start.taken.kind !== 'ignore' ? findingForStart(file, start, start.taken, context) : undefined;
       if (finding) yield { ...finding, ...(start.name.isConditional && { severity: 'info' }) };
     }
     yield* assertedStarts(file, context);
@@ -53,34 +60,37 @@ export default {
   },
 } satisfies Rule;
 
-function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { project }: Context): Finding | undefined {
+function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenResult, { project }: Context): Finding | undefined {
   const module = start.clause.def.module.name;
   // Code that returns the existing pid expects the name to be shared, however the name is built.
   const shared =
-    isSharedClusterName(file, start.name) ?? (taken.kind === 'foreign' && !isOfThisNode(file, start.name) ? 'given' : undefined);
+    clusterNameSharingOf(file, start.name) ?? (taken.kind === 'foreign' && !isNodeSpecificName(file, start.name) ? 'given' : undefined);
   if (shared === undefined) return undefined;
   const children = project ? staticChildren(project, module) : [];
   const [everywhere] =
-    shared === 'same' ? children : children.filter(({ path, range }) => project?.code.gatherIn(path, givenTheSameIn).includes(range.start));
-  const related: Related[] = [
+    shared === 'same'
+      ? children
+      : children.filter(({ path, range }) => project?.code.gatherIn(path, childrenWithSharedArgumentIn).includes(range.start));
+  const related: RelatedPlace[] = [
     {
       message: 'This name is unique in the cluster.',
       range: (start.name.made ?? start.name.at).range,
       ...(start.name.made && { path: start.name.made.path }),
     },
   ];
-  const standby = () => standbySuggestions(file, start.clause.def.module, start.call, taken.at, singletonsBeside(file, children, project));
+  const standby = () =>
+    standbySuggestions(file, start.clause.def.module, start.call, taken.at, countSiblingSingletons(file, children, project));
   const condition = project && everywhere && startConditionOf(project, everywhere);
-  let silencedBy = excuseOf(file, start, project);
-  if (everywhere) related.push({ message: startedHere(condition), range: everywhere.range, path: everywhere.path });
+  let silencedBy = silencingReasonOf(file, start, project);
+  if (everywhere) related.push({ message: startSiteMessage(condition), range: everywhere.range, path: everywhere.path });
   else {
-    if (isGuarded(start.name.registry)) return undefined;
-    const started = onDemand(file, module, start.name.registry, shared, project);
+    if (leavesConflictsToCaller(start.name.registry)) return undefined;
+    const started = findRestartedOnDemandChild(file, module, start.name.registry, shared, project);
     if (started) {
       related.push({ message: 'A supervisor starts it here.', range: started.range, path: started.path });
       return {
         range: taken.at === start.call ? start.call.callee : taken.at.range,
-        ...dies(taken, started, start.name.registry),
+        ...describeOnDemandConflict(taken, started, start.name.registry),
         designKind: 'entity',
         related,
         silencedBy,
@@ -94,7 +104,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
       return {
         range: taken.at.range,
         severity: isSupervised ? 'warning' : 'info',
-        message: foreign,
+        message: remotePidMessage,
         related,
         suggestions: () => (isSupervised ? standby() : []),
       };
@@ -102,17 +112,17 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
     if (shared !== 'same') return undefined;
     const code = codeAround(file, project);
     const starts = startedOnDemand(code).filter((child) => child.module === module);
-    const fates = [start.call, ...starts].flatMap((call) => fatesOf(code, file, call, alreadyStarted));
+    const fates = [start.call, ...starts].flatMap((call) => outcomesAcrossFiles(code, file, call, alreadyStartedResult));
     const handler = fates.find(({ kind }) => kind === 'named');
     if (handler) silencedBy = { ...handler, message: 'This clause takes `:already_started` from this start.' };
   }
   const isPlain = taken.kind === 'error' && (everywhere !== undefined || restartOf(start.clause.def.module) !== 'temporary');
   // Code that mentions the module without listing it as a child may start it on one node only.
   const isStartedUnseen = !everywhere && project?.code.isNamedElsewhere(module);
-  const severity = weightOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project, condition);
+  const severity = severityOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project, condition);
   // Direct callers of `start_link` would mistake the standby task for the process.
   const suggestions = () => (everywhere || !project?.code.mayCall(`${module}.start_link`) ? standby() : []);
-  if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related, suggestions, silencedBy };
+  if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: remotePidMessage, related, suggestions, silencedBy };
   return {
     range: taken.at === start.call ? start.call.callee : taken.at.range,
     severity,
@@ -125,7 +135,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
   };
 }
 
-function excuseOf(file: FileFacts, { clause, name }: NamedStart, project: ProjectFacts | undefined): Related | undefined {
+function silencingReasonOf(file: FileFacts, { clause, name }: NamedStart, project: ProjectFacts | undefined): RelatedPlace | undefined {
   if (!project) return undefined;
   const children = staticChildren(project, clause.def.module.name);
   if (children[0] && children.every(({ path, range }) => project.code.gatherIn(path, templatesIn).includes(range.start)))
@@ -144,11 +154,12 @@ function* assertedStarts(file: FileFacts, { project }: Context): Iterable<Findin
   const code = codeAround(file, project);
   for (const call of [...file.calls.values()].flat()) {
     if (!/^start/.test(call.name) || (functionClauseOf(file, call)?.def.name ?? 'start_link') === 'start_link') continue;
-    const spec = doesAny(call, 'starts child') ? call.args[1] : undefined;
+    const spec = hasAnyEffect(call, 'starts child') ? call.args[1] : undefined;
     const child = spec && childOf(file, definitionOf(file, spec))?.module;
-    const isRefused = child && placeOfClusterName(file, code, child)?.shared && described(file, code, child, serversIn)?.failsIfTaken;
+    const isRefused =
+      child && placeOfClusterName(file, code, child)?.shared && lookUpDescription(file, code, child, serversIn)?.failsIfTaken;
     const name = isRefused ? spec : nameOfStart(file, call, project)?.term;
-    const fates = name ? fatesOf(code, file, call, alreadyStarted) : [];
+    const fates = name ? outcomesAcrossFiles(code, file, call, alreadyStartedResult) : [];
     const crash = fates.find(({ kind }) => kind === 'unmatched');
     if (!name || !crash || missedLookupsIn(file, code).some(({ calls }) => calls.has(call))) continue;
     const isComputed = nameInputs.into(file, name, code, [everything]).ends.has('call');
@@ -166,30 +177,34 @@ function* assertedStarts(file: FileFacts, { project }: Context): Iterable<Findin
  * A `:global` name conflicts as soon as there is a second node. Other registries may not span nodes, so they get a warning only if the
  * deployment runs several.
  */
-function weightOf(
+function severityOf(
   registry: string | undefined,
   isChild: boolean,
   project: ProjectFacts | undefined,
   condition: StartCondition | undefined,
 ): 'warning' | 'info' {
   if (condition === 'node' || condition === 'role') return 'info';
-  if (isChild && project && runsSeveral(project)) return 'warning';
-  return registry === ':global' && !(project && (runsAlone(project) || isOnlyNodeOfItsName(project))) ? 'warning' : 'info';
+  if (isChild && project && runsMultipleInstances(project)) return 'warning';
+  return registry === ':global' && !(project && (runsSingleInstance(project) || isOnlyNodeOfItsName(project))) ? 'warning' : 'info';
 }
 
-function startedHere(condition: StartCondition | undefined): string {
+function startSiteMessage(condition: StartCondition | undefined): string {
   if (condition === 'node' || condition === 'role') return 'It is started here, under a condition that may hold on one node only.';
   return condition ? 'It is started here, under a condition that is the same on all nodes.' : 'Every node starts it here.';
 }
 
-const foreign =
+const remotePidMessage =
   'Remote pid returned to a local supervisor: when this node shuts down, it stops the process on the other node. Do not return the existing pid as the child.';
 
 /** Describes what happens to an on-demand supervisor when two nodes have started the same process. */
-function dies({ kind }: Pick<TakenAnswer, 'kind'>, { isTakenOver }: StartedChild, registry: string): Pick<Finding, 'message' | 'severity'> {
+function describeOnDemandConflict(
+  { kind }: Pick<NameTakenResult, 'kind'>,
+  { isTakenOver }: StartedChild,
+  registry: string,
+): Pick<Finding, 'message' | 'severity'> {
   // Only `info`: the right change depends on how the callers use the start's result.
   const severity = 'info' as const;
-  if (kind === 'foreign') return { severity, message: foreign };
+  if (kind === 'foreign') return { severity, message: remotePidMessage };
   const loser = `Restart loop after a name conflict: \`${registry}\` stops the duplicate, its restarts fail, and the supervisor exits.`;
   return { severity, message: `${loser} ${isTakenOver ? 'Return `:ignore` if the name is taken.' : 'Use `restart: :temporary`.'}` };
 }
@@ -201,24 +216,24 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     const [module, options] = e.items;
     if (module?.kind !== 'alias' || options?.kind !== 'list') continue;
     const value = optionsIn(file, options).get('name');
-    const name = value && nameBehind(file, value, project);
-    const shared = name && isSharedClusterName(file, name);
-    if (!shared || !described(file, project.code, module.name, serversIn)?.passesName) continue;
+    const name = value && traceClusterName(file, value, project);
+    const shared = name && clusterNameSharingOf(file, name);
+    if (!shared || !lookUpDescription(file, project.code, module.name, serversIn)?.passesName) continue;
     const child = staticChildren(project, module.name).find((p) => p.path === file.path && p.range.start === e.range.start);
-    const started = child ? undefined : onDemand(file, module.name, name.registry, shared, project);
-    if (started?.path === file.path && started.argument?.start === options.range.start && !isGuarded(name.registry)) {
-      yield { range: value.range, ...dies({ kind: 'error' }, started, name.registry), designKind: 'entity' };
+    const started = child ? undefined : findRestartedOnDemandChild(file, module.name, name.registry, shared, project);
+    if (started?.path === file.path && started.argument?.start === options.range.start && !leavesConflictsToCaller(name.registry)) {
+      yield { range: value.range, ...describeOnDemandConflict({ kind: 'error' }, started, name.registry), designKind: 'entity' };
     }
     if (!child || shared !== 'same') continue;
     // If the module is also started elsewhere, those callers would get the standby task.
     const isOnlyStart = project.children.get(module.name)?.length === 1 && !project.code.mayCall(`${module.name}.start_link`);
-    const standby = isOnlyStart ? described(file, project.code, module.name, standbyIn) : undefined;
-    const edits = standby?.edits.map((edit) => placedIn(file, standby.path, edit)) ?? [];
+    const standby = isOnlyStart ? lookUpDescription(file, project.code, module.name, standbyIn) : undefined;
+    const edits = standby?.edits.map((edit) => withEditPath(file, standby.path, edit)) ?? [];
     yield {
       range: value.range,
       // If no second node can join, merge the findings for all children into one.
-      ...((runsAlone(project) || isUnreachable(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
-      severity: name.isConditional ? 'info' : weightOf(name.registry, true, project, startConditionOf(project, child)),
+      ...((runsSingleInstance(project) || isUnreachable(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
+      severity: name.isConditional ? 'info' : severityOf(name.registry, true, project, startConditionOf(project, child)),
       suggestions: () => (standby ? suggestTemplate(standby, ...edits) : []),
       message:
         'Global name conflict: on a second node this child fails with `:already_started`, and so does its supervisor. Make `start_link` monitor the pid and take over.',

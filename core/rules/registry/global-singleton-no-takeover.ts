@@ -1,6 +1,6 @@
-import { takesMessage } from '../../analysis/processes/received-messages';
+import { hasClauseForMessage } from '../../analysis/processes/received-messages';
 import { type FileFacts, type ModuleDef, onceFor, ownCallsTo } from '../../elixir/facts';
-import { takesOver } from '../../libraries/functions';
+import { restartsOnOtherNode } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isOnOneNode } from '../../project/single';
 import { namedStartsIn } from '../../project/usage/cluster-names';
@@ -19,8 +19,8 @@ export default {
 
   *check(file, { project }) {
     for (const start of namedStartsIn(file)) {
-      const ignored = start.taken?.kind === 'ignore' && !takesOver(start.name.registry) && start.taken.at;
-      if (!ignored || watches(start.clause.def.module, file)) continue;
+      const ignored = start.taken?.kind === 'ignore' && !restartsOnOtherNode(start.name.registry) && start.taken.at;
+      if (!ignored || monitorsProcessesOrNodes(start.clause.def.module, file)) continue;
       const module = start.clause.def.module.name;
       if (project && isRestartedElsewhere(project, module)) continue;
       const places = project?.children.get(module) ?? [];
@@ -40,8 +40,8 @@ export default {
   },
 } satisfies Rule;
 
-const watches = onceFor((module: ModuleDef, file: FileFacts): boolean => {
-  if (['DOWN', 'nodedown', 'EXIT'].some((tag) => [2, 3, 5].some((size) => takesMessage(file, module, tag, size)))) return true;
+const monitorsProcessesOrNodes = onceFor((module: ModuleDef, file: FileFacts): boolean => {
+  if (['DOWN', 'nodedown', 'EXIT'].some((tag) => [2, 3, 5].some((size) => hasClauseForMessage(file, module, tag, size)))) return true;
   return (
     ownCallsTo(file, ['Process.monitor', 'Process.link', 'Node.monitor', ':net_kernel.monitor_nodes', ':erlang.monitor'], module).length > 0
   );

@@ -2,12 +2,12 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import { isAlias } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
-import { basisOf, forVersion } from '../../lint/coverage';
+import { basisOf, findingsForVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { addOption, removeItem } from '../../lint/edits/lists';
 import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
-import { isBefore, isUnreleased } from '../../project/project';
+import { isDependencyOlderThan, isUnreleased } from '../../project/project';
 import { startSiteOf, startsIn } from '../../project/sites';
 import { nearest } from '../../text/nearest';
 import type { Range } from '../../text/positions';
@@ -21,11 +21,11 @@ export default {
   hasSuggestions: true,
   triggers: { words: ['Horde'] },
 
-  check: (file, context) => forVersion(context.project, 'horde', findingsIn(file, context)),
+  check: (file, context) => findingsForVersion(context.project, 'horde', findingsIn(file, context)),
 } satisfies Rule;
 
 function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
-  if (isBefore(context.project, 'horde', '0.7') || isUnreleased(context.project, 'horde')) return;
+  if (isDependencyOlderThan(context.project, 'horde', '0.7') || isUnreleased(context.project, 'horde')) return;
   for (const start of startsIn(file)) {
     const known = hordeOptions.get(start.module);
     if (!known?.[0]) continue;
@@ -57,7 +57,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
           basis: basisOf(name, known, name in ignoredOptions),
           message: `Unsupported option: \`${start.module}\` ignores \`${name}\`. ${unread}`,
           suggestions: () =>
-            unreadSuggestions(
+            ignoredOptionSuggestions(
               file,
               name,
               range,
@@ -66,7 +66,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
         };
     }
   }
-  yield* renamed(file, context);
+  yield* checkOldSupervisorName(file, context);
 }
 
 function adviceFor(name: string, known: readonly string[]): string | undefined {
@@ -75,14 +75,14 @@ function adviceFor(name: string, known: readonly string[]): string | undefined {
 }
 
 /** Suggests removing or renaming an ignored option. `shutdown` and `restart` are kept, because they need to be moved elsewhere. */
-function unreadSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): readonly Suggestion[] {
+function ignoredOptionSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): readonly Suggestion[] {
   if (name in ignoredOptions) return name === 'partitions' ? suggestFix('Remove partitions', removeItem(file.text, range)) : [];
   const meant = file.text.startsWith(`${name}:`, range.start) ? nearest(name, unset) : undefined;
   return meant ? suggestFix(`Change to ${meant}`, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
 }
 
 /** Reports each use of the old name `Horde.Supervisor`: in calls, child specs and `use`. */
-function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
+function* checkOldSupervisorName(file: FileFacts, { project }: Context): Iterable<Finding> {
   const old = 'Horde.Supervisor';
   if (codeAround(file, project).moduleNamed(old)) return;
   const places: Range[] = file.exprs.filter((e) => isAlias(e, old)).map((e) => e.range);

@@ -1,7 +1,7 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Related, Rule } from '../../lint/rule';
-import { type Around, gatherAround, type StartSite, siteOf, startsOf } from '../../project/sites';
+import type { RelatedPlace, Rule } from '../../lint/rule';
+import { gatherInScope, type SearchScope, type StartSite, siteOf, startsOf } from '../../project/sites';
 
 export default {
   id: 'horde-members-missing',
@@ -14,18 +14,18 @@ export default {
     const { project } = context;
     if (!project) return;
     const around = { file, project };
-    const setters = [...gatherAround(around, ['Horde', /set_members|join_hordes/], settersIn), ...startsOf('Horde.NodeListener', around)];
+    const setters = [...gatherInScope(around, ['Horde', /set_members|join_hordes/], settersIn), ...startsOf('Horde.NodeListener', around)];
     for (const start of [...startsOf('Horde.Registry', around), ...startsOf('Horde.DynamicSupervisor', around)]) {
-      if (start.path !== file.path || !start.hasAllOptions || isElsewhere(start) || start.given.members) continue;
+      if (start.path !== file.path || !start.hasAllOptions || hasOptionsElsewhere(start) || start.given.members) continue;
       const name = start.given.name?.constants[0];
       // Look for code that sets the members of this name, or of an unknown name.
       const setter = setters.find(({ given }) => !name || (given[0]?.constants[0] ?? name) === name);
       const isRegistry = start.what === 'Horde.Registry';
-      const other = withMembers(isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry', around);
+      const other = findAutoMembers(isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry', around);
       yield {
         range: start.range,
         silencedBy: setter && { message: 'The members are set here.', path: setter.path, range: setter.range },
-        message: (other ? halfJoined : alone)[isRegistry ? 'registry' : 'supervisor'],
+        message: (other ? partlyClusteredMessages : noMembersMessages)[isRegistry ? 'registry' : 'supervisor'],
         ...(other && { severity: 'warning', related: [other] }),
       };
     }
@@ -33,15 +33,15 @@ export default {
 } satisfies Rule;
 
 /** Whether this is an `init` call in a module without `use`, for which the other options were not collected. */
-const isElsewhere = ({ callback, isComplete }: StartSite): boolean => callback !== undefined && isComplete;
+const hasOptionsElsewhere = ({ callback, isComplete }: StartSite): boolean => callback !== undefined && isComplete;
 
-const alone = {
+const noMembersMessages = {
   registry:
     'Horde registry without `members`: names are unique per node, not per cluster. Pass `members:`, and return `:ignore` from `start_link` if a name is taken.',
   supervisor:
     "Horde supervisor without `members`: each node's supervisor is separate, so children do not fail over. Pass `members:` if they need to.",
 };
-const halfJoined = {
+const partlyClusteredMessages = {
   registry:
     'Horde registry without `members`: the supervisor starts processes on all nodes, but lookups find only local ones. Pass `members: :auto` here too.',
   supervisor:
@@ -49,7 +49,7 @@ const halfJoined = {
 };
 
 /** Finds a start of the Horde module with `members: :auto`. */
-function withMembers(module: string, around: Around): Related | undefined {
+function findAutoMembers(module: string, around: SearchScope): RelatedPlace | undefined {
   const all = startsOf(module, around).flatMap(({ given }) => given.members ?? []);
   const members = all.find(
     ({ path, constants }) => constants.includes(':auto') && (path === around.file?.path || roleOf(path) === 'production'),

@@ -4,7 +4,7 @@ import { resultsOf } from '../../analysis/values/data-flow';
 import { clauseMatching } from '../../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, type FunctionClause, findFunction, type ModuleDef } from '../../elixir/facts';
 import { type Expr, tagOf, tupleItems } from '../../elixir/ir';
-import type { Related, Rule } from '../../lint/rule';
+import type { RelatedPlace, Rule } from '../../lint/rule';
 import { ownRegistration } from '../../project/usage/cluster-names';
 
 export default {
@@ -21,12 +21,12 @@ export default {
       const registration = flag && ownRegistration(file, module, project);
       if (!flag || registration?.registry !== 'Horde.Registry' || mayHaveHiddenClauses(module)) continue;
       const handler = findFunction(module, 'handle_info', 2);
-      const taker = clauseMatching(handler, conflict);
+      const taker = clauseMatching(handler, conflictMessageShape);
       // Without `handle_info` the message is only logged. With only other clauses the process crashes, which ends the conflict.
       if (handler && (!taker || isHandled(taker))) continue;
       yield {
         range: flag.range,
-        ...(!hearsOthers(file, module) && { severity: 'info' as const }),
+        ...(!subscribesOrConnects(file, module) && { severity: 'info' as const }),
         message:
           'Unhandled Horde name conflict: this process traps exits, so the duplicate keeps running. Stop on `{:EXIT, _, {:name_conflict, …}}` in `handle_info`.',
         related: relatedTo(registration.at, taker),
@@ -39,10 +39,10 @@ export default {
  * Whether the process subscribes or connects to something. It then keeps working after it loses its name, while any other process goes
  * idle.
  */
-const hearsOthers = (file: FileFacts, module: ModuleDef): boolean =>
+const subscribesOrConnects = (file: FileFacts, module: ModuleDef): boolean =>
   exprsIn(file, module).some((e) => e.kind === 'call' && /^(?:subscribe|connect)$/.test(e.name));
 
-function relatedTo(registration: Expr, taker: FunctionClause | undefined): readonly Related[] {
+function relatedTo(registration: Expr, taker: FunctionClause | undefined): readonly RelatedPlace[] {
   const swallowing = taker?.clause.patterns[0];
   return [
     { message: 'It registers with Horde here.', range: registration.range },
@@ -51,7 +51,7 @@ function relatedTo(registration: Expr, taker: FunctionClause | undefined): reado
 }
 
 /** The shape of `{:EXIT, from, {:name_conflict, key, registry, winner}}`. */
-const conflict = ['EXIT', undefined, ['name_conflict', undefined, undefined, undefined]];
+const conflictMessageShape = ['EXIT', undefined, ['name_conflict', undefined, undefined, undefined]];
 
 /**
  * Whether the clause seems to handle the conflict: it has a guard, matches the reason's tag, or may return something other than `:noreply`.

@@ -7,7 +7,7 @@ import { atomOrTagOf, type Call, calledName } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
-import { registrars, registrationsIn } from '../../project/usage/cluster-names';
+import { registerFunctions, registrationsIn } from '../../project/usage/cluster-names';
 
 export default {
   id: 'register-result-ignored',
@@ -17,13 +17,13 @@ export default {
   severity: 'info',
   strict: true,
   yieldsTo: ['election-without-quorum'],
-  triggers: { calls: registrars },
+  triggers: { calls: registerFunctions },
 
   *check(file, { project }) {
     for (const { call, name } of registrationsIn(file, undefined, project)) {
       const taken = libraryFunctionOf(call)?.taken;
       if (!taken || !(isDropped(file, call) || isBesideError(file, call))) continue;
-      const [fresh] = freshNames.into(file, name, undefined, [everything]).sources;
+      const [fresh] = uniqueNameFlow.into(file, name, undefined, [everything]).sources;
       yield {
         range: call.callee,
         silencedBy: fresh && { message: 'The name is made of this unique value.', ...fresh.at },
@@ -34,7 +34,7 @@ export default {
 } satisfies Rule;
 
 /** Traces a name back to a unique value: a UUID, a reference or a unique integer. */
-const freshNames = defineFlow('fresh names', {
+const uniqueNameFlow = defineFlow('fresh names', {
   from: (_file, e) =>
     e.kind === 'call' && (idFunctions.test(calledName(e)) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name)),
 });

@@ -1,14 +1,14 @@
-import { ownProcessOf } from '../../analysis/ranking';
-import { alreadyStarted, fatesOf, outcomesOf } from '../../analysis/solver/outcomes';
+import { ownProcessGuardOf } from '../../analysis/ranking';
+import { alreadyStartedResult, outcomesAcrossFiles, outcomesOf } from '../../analysis/solver/outcomes';
 import { lockOver, namedLockOver } from '../../analysis/stores/guards';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { branchesOf, calledFunction, clausesCalledBy, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { answersOf, branchesFor, isDiscarded, patternsMatching, takesError } from '../../analysis/values/result-branches';
-import { callsTo, type FileFacts, firstFrom, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
+import { branchesFor, isDiscarded, isErrorPattern, patternsMatching, resultOccurrencesOf } from '../../analysis/values/result-branches';
+import { callsTo, type FileFacts, functionClauseOf, groupBy, lowerBoundIndex, onceFor, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, isAtom } from '../../elixir/ir';
-import { doesAny, libraryFunctionOf } from '../../libraries/functions';
-import type { Related, Rule } from '../../lint/rule';
+import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
+import type { RelatedPlace, Rule } from '../../lint/rule';
 import { nameOfStart, placeOfClusterName, registrationsIn, starterOf } from '../../project/usage/cluster-names';
 import { allLookups, isLookup, missedLookupsIn } from './analysis/missed-lookups';
 import { startRaceSuggestions } from './edits/start-race';
@@ -28,24 +28,27 @@ export default {
       const starts = [...lookup.calls].filter((each) => isStart(code, file, each));
       // After the first start, ignore those in helper functions: they start other processes.
       const isHere = (each: Call): boolean => functionClauseOf(file, each) === functionClauseOf(file, call);
-      const start = starts.find((each, at) => (at === 0 || isHere(each)) && failsLoser(code, file, lookup, each));
+      const start = starts.find((each, at) => (at === 0 || isHere(each)) && harmsRaceLoser(code, file, lookup, each));
       if (!start) continue;
       const isDirect = isLookup(call) && isHere(start);
       // With a node-local registry, there is no race if a single process does the starting.
-      const alone = lookup.registry === undefined ? ownProcessOf(file, start) : undefined;
+      const alone = lookup.registry === undefined ? ownProcessGuardOf(file, start) : undefined;
       const who = lookup.registry === undefined ? 'callers' : 'nodes';
       const registration = isRegistration(start) ? start : registrationAfter(file, start);
-      const remedy = registration
+      const advice = registration
         ? 'Stop the new process if its registration fails'
         : 'Treat `{:error, {:already_started, pid}}` as success';
       // One server per node starts it, and the loser only gets an error: nothing crashes or runs twice.
-      const isMild = ownProcessOf(file, start) && !registration && outcomesOf(file, start, alreadyStarted).some(({ branch }) => branch);
+      const isMild =
+        ownProcessGuardOf(file, start) && !registration && outcomesOf(file, start, alreadyStartedResult).some(({ branch }) => branch);
       yield {
         range: call.callee,
         about: String(start.id),
         silencedBy:
-          alone ?? excuseOf(code, file, start) ?? lockOver(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
-        message: `Check-then-act race: two ${who} can both find no process and both start one. ${remedy}${lookup.registry === ':global' ? ', or take a lock' : ''}.`,
+          alone ??
+          silencingReasonOf(code, file, start) ??
+          lockOver(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
+        message: `Check-then-act race: two ${who} can both find no process and both start one. ${advice}${lookup.registry === ':global' ? ', or take a lock' : ''}.`,
         ...(lookup.registry === ':global' && isDirect && !isMild && !namedLockOver(file, start) && { severity: 'warning' as const }),
         ...(lookup.registry !== undefined && { designKind: 'entity' as const }),
         related: [{ message: 'The process is started here, after the lookup.', range: start.callee }],
@@ -58,7 +61,7 @@ export default {
 /** Returns the clause's last lookup before the start. */
 function lookupBefore(file: FileFacts, start: Call): Call | undefined {
   const lookups = lookupsByClause(file).get(functionClauseOf(file, start)) ?? [];
-  return lookups[firstFrom(lookups, start.range.start + 1, ({ range }) => range.end) - 1];
+  return lookups[lowerBoundIndex(lookups, start.range.start + 1, ({ range }) => range.end) - 1];
 }
 
 const lookupsByClause = onceFor((file: FileFacts) =>
@@ -71,12 +74,12 @@ const lookupsByClause = onceFor((file: FileFacts) =>
 type Lookup = ReturnType<typeof missedLookupsIn>[number];
 
 /** Whether the caller that loses the race crashes, gives up or keeps a duplicate. */
-function failsLoser(code: Code, file: FileFacts, { call, registry, branches }: Lookup, start: Call): boolean {
+function harmsRaceLoser(code: Code, file: FileFacts, { call, registry, branches }: Lookup, start: Call): boolean {
   // An unnamed process always starts, so check how the result of its registration is handled.
   const registration = isRegistration(start) ? start : registrationAfter(file, start);
   if (registration && (isTested(file, registration) || !branchesFor(file, registration).every(({ pattern }) => isSuccess(pattern))))
     return false;
-  const outcomes = outcomesOf(file, start, alreadyStarted);
+  const outcomes = outcomesOf(file, start, alreadyStartedResult);
   // A supervisor wraps its child's error, so `:already_started` may be nested in the pattern.
   const isWrapped = patternsMatching(file, start).some((pattern) => [...descendants(pattern)].some((e) => isAtom(e, 'already_started')));
   if (isWrapped || outcomes.some(({ kind }) => kind === 'named')) return false;
@@ -86,11 +89,12 @@ function failsLoser(code: Code, file: FileFacts, { call, registry, branches }: L
   // If a caller that finds the process gets an error too, the loser is no worse off.
   const test = parentOf(file, call);
   const others = test?.kind === 'if' ? branchesOf(test) : branchesFor(file, call).map(({ body }) => body);
-  if (registration || others.some((body) => !branches.includes(body) && resultsOf(body).every(takesError))) return false;
+  if (registration || others.some((body) => !branches.includes(body) && resultsOf(body).every(isErrorPattern))) return false;
   const bodies = outcomes.flatMap(({ branch }) => branch?.body ?? []);
   const mayBeRefused =
     !/^start(?:_link)?$/.test(start.name) || !!(nameOfStart(file, start) ?? placeOfClusterName(file, code, start.module ?? ''));
-  if (bodies.length === 0) return mayBeRefused && fatesOf(code, file, start, alreadyStarted).some(({ kind }) => kind === 'unmatched');
+  if (bodies.length === 0)
+    return mayBeRefused && outcomesAcrossFiles(code, file, start, alreadyStartedResult).some(({ kind }) => kind === 'unmatched');
   const own = functionClauseOf(file, call)?.clause;
   const isOwn = (e: Expr): boolean => e === own;
   const looksAgain = exprsRunBy(file, bodies, isOwn).some(
@@ -99,21 +103,21 @@ function failsLoser(code: Code, file: FileFacts, { call, registry, branches }: L
   return !looksAgain && !bodies.flatMap(resultsOf).some(isSuccess);
 }
 
-function excuseOf(code: Code, file: FileFacts, start: Call): Related | undefined {
+function silencingReasonOf(code: Code, file: FileFacts, start: Call): RelatedPlace | undefined {
   const own = registrationsIn(file).find(({ call }) => call === start);
   if (own && (own.process ? comesOnlyFrom(file, own.process, 'self') : start.args.length <= 3))
     return { message: 'The caller registers itself, and starts no process.', range: start.callee };
   if (code.mayReach(calledName(start), /already_started/, 2))
     return { message: 'This function deals with `:already_started` itself.', range: start.callee };
-  const fates = fatesOf(code, file, start, alreadyStarted);
+  const fates = outcomesAcrossFiles(code, file, start, alreadyStartedResult);
   const handler = fates.some(({ kind }) => kind === 'unmatched') ? undefined : fates.find(({ kind }) => kind === 'named');
   return handler && { ...handler, message: 'A caller takes `:already_started` in this clause.' };
 }
 
-const isRegistration = (call: Call): boolean => doesAny(call, 'registers name');
+const isRegistration = (call: Call): boolean => hasAnyEffect(call, 'registers name');
 
 const isTested = (file: FileFacts, call: Call): boolean =>
-  answersOf(file, call).some((result) => parentOf(file, result)?.kind === 'binary');
+  resultOccurrencesOf(file, call).some((result) => parentOf(file, result)?.kind === 'binary');
 
 const registrationsByStart = onceFor((file: FileFacts) => groupBy(registrationsIn(file), ({ call }) => starterOf(file, call)));
 
@@ -128,7 +132,7 @@ function isStart(code: Code, file: FileFacts, call: Call): boolean {
   if (libraryFunctionOf(call)?.idempotent) return false;
   if (/^(?:start_child|start_link|register_name)$/.test(call.name)) return call.module !== undefined || call.receiver !== undefined;
   return (
-    doesAny(call, 'registers name', 'starts child') ||
+    hasAnyEffect(call, 'registers name', 'starts child') ||
     (/^start_/.test(call.name) && !calledFunction(file, call) && code.mayReach(calledName(call), /\.start_child/, 0)) ||
     (call.name === 'start' && (/^(?:GenServer|Agent)$/.test(call.module ?? '') || code.mayReach(calledName(call), /\.start/, 0)))
   );

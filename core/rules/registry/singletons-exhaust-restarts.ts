@@ -1,4 +1,4 @@
-import { ingredientsOf } from '../../analysis/values/data-flow';
+import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { constantOf, evaluate, numberOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { listOf } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
@@ -29,7 +29,7 @@ export default {
       const allowed = limit ? numberOf(file, limit) : defaultRestarts;
       // Under the other strategies one restart covers several children.
       if (!children || allowed === undefined || constantOf(file, options.get('strategy')) !== ':one_for_one') continue;
-      const singletons = ingredientsOf(file, children).filter((e) => isAlias(tupleItems(e, 2)[0], singletonWrapper.module));
+      const singletons = dependenciesInFileOf(file, children).filter((e) => isAlias(tupleItems(e, 2)[0], singletonWrapper.module));
       const count = singletons.reduce((sum, child) => sum + copiesOf(file, child), 0);
       if (count <= allowed) continue;
       const raised = String(count + defaultRestarts);

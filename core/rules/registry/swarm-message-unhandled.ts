@@ -1,5 +1,5 @@
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
-import { described, perModule } from '../../analysis/summaries/descriptions';
+import { lookUpDescription, perModule } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
 import { clauseMatching } from '../../analysis/values/pattern-matching';
@@ -8,19 +8,19 @@ import { type Call, tagOf, tupleItems } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { startedOnDemand } from '../../project/on-demand';
 
-const starting = ['Swarm.register_name', 'Swarm.whereis_or_register_name', ':swarm.register_name'];
+const swarmRegisterFunctions = ['Swarm.register_name', 'Swarm.whereis_or_register_name', ':swarm.register_name'];
 
 export default {
   id: 'swarm-message-unhandled',
   summary: 'A process does not handle the messages that Swarm sends to move or stop it.',
   category: 'partition-tolerance',
   severity: 'warning',
-  triggers: { calls: starting },
+  triggers: { calls: swarmRegisterFunctions },
 
   *check(file, { project }) {
-    for (const call of callsTo(file, starting)) {
+    for (const call of callsTo(file, swarmRegisterFunctions)) {
       const code = codeAround(file, project);
-      const server = call.args.length >= 4 ? startedBy(file, call, code) : undefined;
+      const server = call.args.length >= 4 ? serverStartedBy(file, call, code) : undefined;
       if (!server?.message) continue;
       yield {
         range: call.callee,
@@ -32,15 +32,15 @@ export default {
 } satisfies Rule;
 
 /** The `GenServer` that `module.function(…)` starts, itself or as the child of a supervisor. */
-function startedBy(file: FileFacts, { args: [, given, name] }: Call, code: Code) {
+function serverStartedBy(file: FileFacts, { args: [, given, name] }: Call, code: Code) {
   const module = given && definitionOf(file, given);
   if (module?.kind !== 'alias') return undefined;
   const by = name?.kind === 'atom' ? `${module.name}.${name.value}` : undefined;
   const childOfSupervisor = () => {
     const [child, other] = new Set(startedOnDemand(code).flatMap((each) => (each.by === by ? each.module : [])));
-    return other ? undefined : described(file, code, child, serversIn);
+    return other ? undefined : lookUpDescription(file, code, child, serversIn);
   };
-  return described(file, code, module.name, serversIn) ?? (by ? childOfSupervisor() : undefined);
+  return lookUpDescription(file, code, module.name, serversIn) ?? (by ? childOfSupervisor() : undefined);
 }
 
 const serversIn = (file: FileFacts) =>

@@ -5,13 +5,13 @@ import { textOf } from '../../analysis/values/evaluation/value';
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, collect, type FileFacts, type FunctionClause } from '../../elixir/facts';
 import { type Call, type Expr, valueOfPair } from '../../elixir/ir';
-import { registries } from '../../libraries/functions';
+import { clusterRegistryModules } from '../../libraries/functions';
 import { compareVersions } from '../../libraries/versions';
 import type { Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
-import { nameBehind, nameOfStart } from '../../project/usage/cluster-names';
-import { answersOf, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from './analysis/syn';
+import { nameOfStart, traceClusterName } from '../../project/usage/cluster-names';
+import { conflictResolvers, exprsDecidingResult, possibleResultsOf, raisesWhenGone, stopsOnEveryNode } from './analysis/syn';
 import { tieBreakSuggestions } from './edits/syn';
 
 export default {
@@ -24,11 +24,11 @@ export default {
   triggers: { words: ['syn', 'resolve_registry_conflict'] },
 
   *check(file, context) {
-    for (const resolver of conflictResolvers(file)) for (const clause of resolver.clauses) yield* judged(file, clause);
+    for (const resolver of conflictResolvers(file)) for (const clause of resolver.clauses) yield* checkResolverClause(file, clause);
     const { project } = context;
     const version = versionOf(project, 'syn');
     if (!project || (version !== undefined && compareVersions(version, '3') < 0)) return;
-    const place = registration(file);
+    const place = firstSynRegistration(file);
     const isFirst = place && !project.code.gather([/:syn\b/], pathIfRegistering).some((path) => path < file.path);
     if (!place || !isFirst) return;
     yield {
@@ -53,26 +53,26 @@ function installedResolver({ code, config }: ProjectFacts): Finding['silencedBy'
   return fn && { message: 'This resolver replaces the default one.', path: fn.path, range: fn.places.name };
 }
 
-const pathIfRegistering = (file: FileFacts) => (registration(file) ? [file.path] : []);
+const pathIfRegistering = (file: FileFacts) => (firstSynRegistration(file) ? [file.path] : []);
 
 /** The first place of the file that registers a name with `:syn`. */
-function registration(file: FileFacts): Expr | undefined {
+function firstSynRegistration(file: FileFacts): Expr | undefined {
   const [call] = callsTo(file, [':syn.register']);
   if (call || !file.text.includes(':syn')) return call;
   const names = collect(file.exprs, (e) => {
     const option = valueOfPair(e, 'name');
-    return (e.kind === 'call' ? nameOfStart(file, e) : option?.kind === 'tuple' && nameBehind(file, option)) || [];
+    return (e.kind === 'call' ? nameOfStart(file, e) : option?.kind === 'tuple' && traceClusterName(file, option)) || [];
   });
   return names.find(({ registry }) => registry === ':syn')?.at;
 }
 
-function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
+function* checkResolverClause(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
   const severity = 'warning' as const;
-  const answers = [...answersOf(file, clause)];
-  const deciding = [...decidingOf(file, clause)];
-  const own = deciding.find(isOfThisNode);
-  const view = own ? undefined : deciding.find(isView);
-  const time = own || view ? undefined : comparedTimes(file, clause, deciding);
+  const answers = [...possibleResultsOf(file, clause)];
+  const deciding = [...exprsDecidingResult(file, clause)];
+  const own = deciding.find(differsPerNode);
+  const view = own ? undefined : deciding.find(readsLocalState);
+  const time = own || view ? undefined : soleTimestampComparison(file, clause, deciding);
   if (own)
     yield {
       range: own.range,
@@ -120,7 +120,7 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
         '`:syn` resolver never stops the losing process: `:syn` leaves that to a custom resolver, so both keep running. Stop the loser here.',
     };
   }
-  const endings = endingsOnEveryNode(file, clause);
+  const endings = stopsOnEveryNode(file, clause);
   const raising = endings.find(({ call, contained }) => raisesWhenGone(call) && !contained);
   // A duplicate exit signal is harmless, so report it only if the nodes agree on the winner. Otherwise there is a worse finding.
   const agree = !own && !view && answers.length !== 1;
@@ -136,22 +136,22 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
 }
 
 /** Whether the value differs between nodes: `node()`, `self()` or a random value. */
-function isOfThisNode(e: Expr): boolean {
+function differsPerNode(e: Expr): boolean {
   if (e.kind !== 'call') return false;
   return (/^(?:node|self)$/.test(e.name) && e.args.length === 0) || e.module === ':rand' || e.name === 'random';
 }
 
 /** Whether the call reads node-local state, or this node's view of the cluster. */
-function isView(e: Expr): boolean {
+function readsLocalState(e: Expr): boolean {
   if (e.kind !== 'call') return false;
   return (
-    [...registries, ':ets', ':pg', 'Registry', 'Process'].includes(e.module ?? '') ||
+    [...clusterRegistryModules, ':ets', ':pg', 'Registry', 'Process'].includes(e.module ?? '') ||
     /^(?:Node\.list|:erlang\.nodes)$/.test(`${e.module}.${e.name}`)
   );
 }
 
 /** Returns the comparison of the two timestamps if it alone decides the result, with no tie-break. */
-function comparedTimes(file: FileFacts, clause: FunctionClause, deciding: readonly Expr[]): Expr | undefined {
+function soleTimestampComparison(file: FileFacts, clause: FunctionClause, deciding: readonly Expr[]): Expr | undefined {
   const isTimeOf = (e: Expr, index: number): boolean =>
     originsOf(file, e).some(
       (o) => o.kind === 'parameter' && o.clause === clause && o.index === index && o.path[0]?.step === 'tuple' && o.path[0].index === 2,

@@ -1,12 +1,12 @@
 import { callSiteOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { projectCallers, someCallPath } from '../../analysis/solver/call-paths';
 import { defineFlow } from '../../analysis/solver/flow';
-import { inProject, someWay } from '../../analysis/solver/ways';
-import { described, perModule } from '../../analysis/summaries/descriptions';
+import { lookUpDescription, perModule } from '../../analysis/summaries/descriptions';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { conditionsOf } from '../../analysis/values/control-dependence';
 import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
-import { each } from '../../analysis/values/flow/parts';
+import { withPath } from '../../analysis/values/flow/parts';
 import { tagIn } from '../../analysis/values/flow/places';
 import {
   callsIn,
@@ -20,7 +20,7 @@ import {
   textOf,
 } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, tagOf, tupleItems } from '../../elixir/ir';
-import { doesAny, libraryFunctionOf } from '../../libraries/functions';
+import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { childOf } from '../../project/on-demand';
 
@@ -38,19 +38,19 @@ export default {
       const own = moduleOf(file, call);
       if (!own || !target || !message) continue;
       const closingOf = (server: string | undefined) => {
-        const closing = described(file, code, server, closingsIn);
+        const closing = lookUpDescription(file, code, server, selfStopsIn);
         return closing?.requests.includes(tagIn(definitionOf(file, message))) ? closing : undefined;
       };
       // Check the server's own file first, to avoid reading other files for a server that never stops.
       const isServer = own.functions.some(({ name, callback }) => callback && name === 'handle_call');
       if (isServer && !closingOf(own.name)) continue;
-      const start = started.into(file, target, code).sources[0] ?? startBefore(file, call, target);
+      const start = findOrStartFlow.into(file, target, code).sources[0] ?? startBefore(file, call, target);
       const server = isServer ? own.name : start?.found;
       const closing = start && closingOf(server);
       const site = closing && callSiteOf(file, call);
       if (!start || !closing || !site || (start.found && start.found !== server)) continue;
-      const { found } = someWay(site, {
-        ...inProject(code),
+      const { found } = someCallPath(site, {
+        ...projectCallers(code),
         stopAt: (at) => stepAt(at).under.includes('catch') || undefined,
         limits: { hops: 3 },
       });
@@ -71,7 +71,7 @@ export default {
 
 const isStart = (e: Expr): e is Call =>
   e.kind === 'call' &&
-  (doesAny(e, 'starts child') || /^(?:(?:Dynamic)?Supervisor\.start_child|GenServer\.start(?:_link)?)$/.test(calledName(e)));
+  (hasAnyEffect(e, 'starts child') || /^(?:(?:Dynamic)?Supervisor\.start_child|GenServer\.start(?:_link)?)$/.test(calledName(e)));
 
 /** Returns the module that the call starts, or an empty string if unknown. */
 function moduleStartedBy(file: FileFacts, call: Call): string {
@@ -80,16 +80,16 @@ function moduleStartedBy(file: FileFacts, call: Call): string {
 }
 
 /** Whether the function around `start` also accepts a running process: it looks up the name or matches `:already_started`. */
-function reuses(file: FileFacts, start: Call): boolean {
+function reusesRunningProcess(file: FileFacts, start: Call): boolean {
   const body = functionClauseOf(file, start)?.clause.body;
   return [...(body ? descendants(body) : [])].some(
     (e) => tagOf(e) === 'already_started' || /\.(?:whereis(?:_name)?|lookup)$/.test(calledName(e)),
   );
 }
 
-const started = defineFlow<string>('processes that are found or started', {
+const findOrStartFlow = defineFlow<string>('processes that are found or started', {
   crosses: ['result', 'caller', 'argument'],
-  from: (file, e, path) => path.length > 0 && isStart(e) && reuses(file, e) && moduleStartedBy(file, e),
+  from: (file, e, path) => path.length > 0 && isStart(e) && reusesRunningProcess(file, e) && moduleStartedBy(file, e),
 });
 
 /** Finds a call such as `ensure_started(id)` before a call to a `:via` or `:global` name. */
@@ -103,7 +103,7 @@ function startBefore(file: FileFacts, call: Call, target: Expr) {
 /** Returns the find-or-start calls that the clause reaches, each with the textually identical calls that lead to it. */
 const startsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
   [...groupBy(callsIn(file, clause), ({ range }) => textOf(file, range)).values()].flatMap((calls) => {
-    const start = exprsRunBy(file, calls.slice(0, 1)).find((e): e is Call => isStart(e) && reuses(file, e));
+    const start = exprsRunBy(file, calls.slice(0, 1)).find((e): e is Call => isStart(e) && reusesRunningProcess(file, e));
     return start ? { calls, start } : [];
   }),
 );
@@ -113,7 +113,7 @@ const normalStops: Flow<true> = {
 };
 
 /** Whether a Redis reply decides the stop, as when a lease is lost. That is a failure, not a routine stop. */
-const isForced = (file: FileFacts, stop: Expr): boolean =>
+const isDecidedByRedis = (file: FileFacts, stop: Expr): boolean =>
   conditionsOf(file, stop).some(([condition]) =>
     exprsRunBy(file, [condition]).some((e) => e.kind === 'call' && libraryFunctionOf(e)?.commands),
   );
@@ -122,16 +122,16 @@ const isForced = (file: FileFacts, stop: Expr): boolean =>
  * For each server, returns where it stops by itself and which requests it handles. A self-stop happens on a timeout, on its own timer, or
  * in a clause that either stops or continues, as when the last member leaves.
  */
-const closingsIn = (file: FileFacts) =>
+const selfStopsIn = (file: FileFacts) =>
   perModule(file, (module) => {
     const clauses = module.functions.flatMap((def) => (def.callback && /^handle_(?:info|cast|call)$/.test(def.name) ? def.clauses : []));
     const timers = callsTo(file, ['Process.send_after'], module).map(({ args }) => tagIn(args[1]));
     const [stop] = clauses.flatMap(({ def, clause }) => {
       const tag = tagIn(clause.patterns[0]);
-      const { sources, ends } = traceBack(file, normalStops, each([clause.body], []));
+      const { sources, ends } = traceBack(file, normalStops, withPath([clause.body], []));
       const isTimed = def.name === 'handle_info' && (tag === 'timeout' || timers.includes(tag));
       return isTimed || ends.some(({ at }) => /^(?:no)?reply$/.test(tagOf(at.e) ?? ''))
-        ? sources.filter(({ at }) => !isForced(file, at.e))
+        ? sources.filter(({ at }) => !isDecidedByRedis(file, at.e))
         : [];
     });
     const requests = clauses.flatMap(({ def, clause }) => (def.name === 'handle_call' ? tagIn(clause.patterns[0]) : []));

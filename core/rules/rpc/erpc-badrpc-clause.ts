@@ -1,4 +1,4 @@
-import { namesTag } from '../../analysis/values/pattern-matching';
+import { patternHasTag } from '../../analysis/values/pattern-matching';
 import { patternsMatching } from '../../analysis/values/result-branches';
 import { callsTo } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
@@ -15,7 +15,7 @@ export default {
   *check(file) {
     for (const call of callsTo(file, [':erpc.call'])) {
       for (const pattern of patternsMatching(file, call)) {
-        if (!namesTag(pattern, 'badrpc')) continue;
+        if (!patternHasTag(pattern, 'badrpc')) continue;
         yield {
           range: pattern.range,
           message:

@@ -3,11 +3,11 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { nodeStatesOf, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr, isAlias, isAtom, tupleItems } from '../../elixir/ir';
-import { argumentOf, functionsThat, functionsWhere } from '../../libraries/functions';
+import { argumentOf, functionsWhere, functionsWithEffect } from '../../libraries/functions';
 import { randomStrategy } from '../../libraries/quantum';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix, suggestTemplate } from '../../lint/edits/code';
-import type { Related, Rule, Suggestion } from '../../lint/rule';
+import type { RelatedPlace, Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { isInProduction } from '../../project/environment';
 import type { ProjectFacts } from '../../project/project';
@@ -21,14 +21,14 @@ export default {
   triggers: { words: ['connected', 'hidden', 'Random'], pattern: /\bNode\b|\bnodes\b|:cluster\b/ },
 
   *check(file, { project }) {
-    const found = new Map<Call, Related>();
+    const found = new Map<Call, RelatedPlace>();
     const add = (nodes: Expr | undefined, by: Call, message: string): void => {
-      const asked = nodes && hiddenAmong(file, nodes);
+      const asked = nodes && findHiddenNodeListing(file, nodes);
       if (asked && !found.has(asked)) found.set(asked, { message, range: by.callee });
     };
-    for (const call of callsTo(file, choosing))
+    for (const call of callsTo(file, nodeSelectionFunctions))
       add(call.args[call.name === 'add_nodes' ? 1 : 0], call, 'One of the nodes is selected here.');
-    for (const call of callsTo(file, starting))
+    for (const call of callsTo(file, remoteRunFunctions))
       add(collectionFor(file, argumentOf(call, 'node') ?? call.args[0]), call, 'Code is run on the node here.');
     for (const [asked, related] of found) {
       yield {
@@ -36,32 +36,32 @@ export default {
         message:
           'Node list includes hidden nodes: work can be sent to a remote console, which cannot run it. Use `Node.list/0`, which lists only visible nodes.',
         related: [related],
-        suggestions: () => visibleOnly(file, asked),
+        suggestions: () => suggestVisibleNodesOnly(file, asked),
       };
     }
-    const job = file.exprs.find(isOnAnyNode);
+    const job = file.exprs.find(isRandomClusterStrategy);
     if (job)
       yield {
         range: job.range,
         message:
           'Quantum can pick any visible node, including a connected `iex` session, where the job does not run. List the nodes in the run strategy.',
-        suggestions: () => namedNodes(file, job, project),
+        suggestions: () => suggestExplicitNodes(file, job, project),
       };
   },
 } satisfies Rule;
 
 /** Functions that select nodes from a list. */
-const choosing = [
+const nodeSelectionFunctions = [
   'Enum.random/1',
   'Enum.take_random/2',
   'Enum.at/2',
   'List.first/1',
   'Kernel.hd/1',
-  ...functionsThat('spreads work over nodes').map((name) => `${name}/2`),
+  ...functionsWithEffect('spreads work over nodes').map((name) => `${name}/2`),
 ];
 
 /** Functions that run code on a node, passed directly or as `{name, node}`. */
-const starting = [
+const remoteRunFunctions = [
   ...functionsWhere(({ node }) => node !== undefined),
   'Task.Supervisor.async',
   'Task.Supervisor.async_nolink',
@@ -70,14 +70,14 @@ const starting = [
 ];
 
 /** Suggests listing only visible nodes. Not for `:hidden` alone, which asks for hidden nodes on purpose. */
-function visibleOnly(file: FileFacts, { args: [kinds], piped }: Call): readonly Suggestion[] {
+function suggestVisibleNodesOnly(file: FileFacts, { args: [kinds], piped }: Call): readonly Suggestion[] {
   const written = kinds ? textOf(file, kinds.range) : '';
   if (!kinds || piped || !/:(?:connected|known|visible)/.test(written)) return [];
   return suggestFix('Exclude hidden nodes', replace(kinds.range, /:(?:this|known)/.test(written) ? '[:this, :visible]' : ''));
 }
 
 /** Suggests an explicit node list, but only from the configured `hosts`: with guessed names the job would never run. */
-function namedNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
+function suggestExplicitNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const nodes = file.path.endsWith('.exs') ? tupleItems(strategy)[1] : undefined;
   const hosts = project?.config.filter((entry) => entry.keys.at(-1) === 'hosts' && isInProduction(entry)).at(-1)?.evaluated;
   const names = hosts?.kind === 'list' && !hosts.open ? hosts.items.map((host) => host.kind === 'atom' && `:"${host.value}"`) : [];
@@ -94,17 +94,17 @@ function collectionFor(file: FileFacts, target: Expr | undefined): Expr | undefi
 }
 
 /** Returns the call that lists hidden nodes, if its unfiltered result flows into `nodes`. */
-function hiddenAmong(file: FileFacts, nodes: Expr): Call | undefined {
+function findHiddenNodeListing(file: FileFacts, nodes: Expr): Call | undefined {
   for (const origin of originsOf(file, nodes))
-    if (origin.kind === 'nodes' && !origin.part && !origin.counted && isHidden(origin.at)) return origin.at;
+    if (origin.kind === 'nodes' && !origin.part && !origin.counted && listsHiddenNodes(origin.at)) return origin.at;
   return undefined;
 }
 
-const isHidden = (call: Call): boolean =>
+const listsHiddenNodes = (call: Call): boolean =>
   /^(?:Node\.list|:erlang\.nodes)$/.test(calledName(call)) &&
   nodeStatesOf(call).some((state) => /^(?:connected|hidden|known)$/.test(state));
 
-function isOnAnyNode(e: Expr): boolean {
+function isRandomClusterStrategy(e: Expr): boolean {
   const [strategy, nodes] = tupleItems(e, 2);
   return isAlias(strategy, randomStrategy) && isAtom(nodes, 'cluster');
 }

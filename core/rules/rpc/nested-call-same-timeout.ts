@@ -7,7 +7,7 @@ import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../el
 import type { Call } from '../../elixir/ir';
 import { tagOf } from '../../elixir/ir';
 import { spliceArguments, suggestTemplate } from '../../lint/edits/code';
-import { openValue } from '../../lint/edits/settings';
+import { placeholderValue } from '../../lint/edits/settings';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -22,19 +22,19 @@ export default {
     const calls = callsTo(file, ['GenServer.call']);
     for (const call of calls) {
       const outer = functionClauseOf(file, call);
-      if (outer?.def.callback !== 'GenServer.handle_call/3' || limitOf(file, call) < 5_000 || !catchesTimeout(file, call)) continue;
+      if (outer?.def.callback !== 'GenServer.handle_call/3' || timeoutMsOf(file, call) < 5_000 || !catchesTimeout(file, call)) continue;
       if (isInTask(file, call) || isConfigured(file, call)) continue;
       const callers = calls.filter(
         (c) => c !== call && c.args[1] && mayMatch(outer.clause.patterns[0], shapeOf(evaluate(file, c.args[1]))),
       );
-      if (callers.length === 0 || callers.some((caller) => limitOf(file, caller) !== 5_000)) continue;
+      if (callers.length === 0 || callers.some((caller) => timeoutMsOf(file, caller) !== 5_000)) continue;
       yield {
         range: call.callee,
         message:
           'Nested call with the same 5 s timeout as the outer call: the caller exits before this timeout is caught. Give the inner call a shorter timeout.',
         related: callers.slice(0, 1).map((caller) => ({ message: 'This outer call times out first.', range: caller.callee })),
         suggestions: () => {
-          const { code, request } = openValue(file, project, 'inner_call_timeout', 'a timeout below 5,000 milliseconds');
+          const { code, request } = placeholderValue(file, project, 'inner_call_timeout', 'a timeout below 5,000 milliseconds');
           return suggestTemplate({ title: 'Time out before the caller does', caveat: request }, spliceArguments(file, call, 2, 1, [code]));
         },
       };
@@ -42,11 +42,11 @@ export default {
   },
 } satisfies Rule;
 
-const limitOf = (file: FileFacts, { args }: Call): number => (args[2] ? (numberOf(file, args[2]) ?? Number.NaN) : 5_000);
+const timeoutMsOf = (file: FileFacts, { args }: Call): number => (args[2] ? (numberOf(file, args[2]) ?? Number.NaN) : 5_000);
 
 /** Whether the timeout is a setting whose value is not known. */
 const isConfigured = (file: FileFacts, call: Call): boolean =>
-  Number.isNaN(limitOf(file, call)) && call.args.slice(2).some((timeout) => comesOnlyFrom(file, timeout, 'setting'));
+  Number.isNaN(timeoutMsOf(file, call)) && call.args.slice(2).some((timeout) => comesOnlyFrom(file, timeout, 'setting'));
 
 /** Whether a `catch` around the call names the timeout. */
 const catchesTimeout = (file: FileFacts, call: Call): boolean =>

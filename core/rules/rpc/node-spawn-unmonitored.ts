@@ -1,7 +1,7 @@
 import { isUnread } from '../../analysis/values/result-branches';
 import { callsTo } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { isLocal } from '../../project/usage/remote';
+import { targetsLocalNode } from '../../project/usage/remote';
 
 export default {
   id: 'node-spawn-unmonitored',
@@ -13,7 +13,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, ['Node.spawn/2', 'Node.spawn/4'])) {
-      if (!isUnread(file, call) || isLocal(file, call)) continue;
+      if (!isUnread(file, call) || targetsLocalNode(file, call)) continue;
       yield {
         range: call.callee,
         message:

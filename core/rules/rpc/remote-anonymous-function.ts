@@ -5,14 +5,14 @@ import { type Call, type Capture, calledName, type Expr, type Fn, isAtom, tupleI
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { queries } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
-import { isBefore } from '../../project/project';
-import { isLocal } from '../../project/usage/remote';
+import { isDependencyOlderThan } from '../../project/project';
+import { targetsLocalNode } from '../../project/usage/remote';
 import { mfaSuggestions, mfaTupleSuggestions } from './edits/named-function';
 
 /** Functions that take code to run on another node. */
-const running = [...functionsWhere(({ runs }) => runs !== undefined), ':erlang.spawn/2'];
+const remoteRunFunctions = [...functionsWhere(({ runs }) => runs !== undefined), ':erlang.spawn/2'];
 /** Functions that start a task on another node if the supervisor is `{name, node}`. */
-const tasks = ['Task.Supervisor.async', 'Task.Supervisor.async_nolink', 'Task.Supervisor.start_child'];
+const supervisedTaskFunctions = ['Task.Supervisor.async', 'Task.Supervisor.async_nolink', 'Task.Supervisor.start_child'];
 
 export default {
   id: 'remote-anonymous-function',
@@ -20,7 +20,7 @@ export default {
   category: 'correctness',
   severity: 'info',
   hasSuggestions: true,
-  triggers: { calls: [...running, ...tasks, ...queries] },
+  triggers: { calls: [...remoteRunFunctions, ...supervisedTaskFunctions, ...queries] },
 
   *check(file, context) {
     for (const { fn, call } of sentFunctions(file)) {
@@ -34,7 +34,7 @@ export default {
     }
     for (const call of callsTo(file, queries)) {
       const query = call.args[1] && definitionOf(file, call.args[1]);
-      const isRefused = isBefore(context.project, 'ra', '3') === false;
+      const isRefused = isDependencyOlderThan(context.project, 'ra', '3') === false;
       if (query?.kind !== 'fn' && !(isRefused && query?.kind === 'capture')) continue;
       yield {
         range: (call.args[1] as Expr).range,
@@ -49,22 +49,22 @@ export default {
 } satisfies Rule;
 
 function sentFunctions(file: FileFacts): readonly { readonly call: Call; readonly fn: Expr }[] {
-  return callsTo(file, [...tasks, ...running]).flatMap((call) => {
-    if (isLocal(file, call) || (tasks.includes(calledName(call)) && !isElsewhere(file, call))) return [];
+  return callsTo(file, [...supervisedTaskFunctions, ...remoteRunFunctions]).flatMap((call) => {
+    if (targetsLocalNode(file, call) || (supervisedTaskFunctions.includes(calledName(call)) && !hasRemoteSupervisor(file, call))) return [];
     const [code, name, args] = call.args.slice(libraryFunctionOf(call)?.runs ?? 1);
     // Also look inside `:rpc.call(node, :erlang, :apply, [fn …, arguments])`.
     const fn = isAtom(name, 'apply') && args?.kind === 'list' ? args.items[0] : code;
-    return fn && isBound(file, definitionOf(file, fn)) ? { call, fn } : [];
+    return fn && isTiedToBuild(file, definitionOf(file, fn)) ? { call, fn } : [];
   });
 }
 
 /** Whether the first argument is `{name, node}` with a node other than this one. */
-function isElsewhere(file: FileFacts, call: Call): boolean {
+function hasRemoteSupervisor(file: FileFacts, call: Call): boolean {
   const node = tupleItems(call.args[0], 2)[1];
   return node !== undefined && !mayComeFrom(file, node, 'this-node');
 }
 
 /** Whether the function value is tied to one build of its module: a closure, or a local capture such as `&work/1`. */
-function isBound(file: FileFacts, e: Expr): e is Fn | Capture {
+function isTiedToBuild(file: FileFacts, e: Expr): e is Fn | Capture {
   return e.kind === 'fn' || (e.kind === 'capture' && !e.receiver && !textOf(file, e.range).includes('.'));
 }

@@ -1,8 +1,8 @@
-import { runnersOf } from '../../analysis/calls/call-graph';
-import { exitTrapOf, waiterOf } from '../../analysis/processes/entry-points';
+import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
+import { blockedCallerOf, exitTrapOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
-import { picksItem } from '../../analysis/values/flow/containers';
+import { itemPickingFunctions } from '../../analysis/values/flow/containers';
 import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import { type Call, calledName, tupleItems } from '../../elixir/ir';
@@ -20,8 +20,8 @@ export default {
 
   *check(file, { project }) {
     for (const call of callsTo(file, ['GenServer.call'])) {
-      if (!asksVisibleNode(file, call) || runnersOf(file, call).includes('catch')) continue;
-      const waiter = waiterOf(codeAround(file, undefined), file, call);
+      if (!targetsVisibleNode(file, call) || enclosingRunnersOf(file, call).includes('catch')) continue;
+      const waiter = blockedCallerOf(codeAround(file, undefined), file, call);
       if (waiter?.kind !== 'process') continue;
       yield {
         range: call.callee,
@@ -32,7 +32,9 @@ export default {
     for (const call of callsTo(file, ['Task.Supervisor.async'])) {
       const supervisor = call.args[0] && definitionOf(file, call.args[0]);
       const waiter =
-        supervisor?.kind === 'tuple' && remotenessOf(file, supervisor) ? waiterOf(codeAround(file, undefined), file, call) : undefined;
+        supervisor?.kind === 'tuple' && remotenessOf(file, supervisor)
+          ? blockedCallerOf(codeAround(file, undefined), file, call)
+          : undefined;
       const module = moduleOf(file, call);
       if (waiter?.kind !== 'process' || (module && exitTrapOf(file, module))) continue;
       yield {
@@ -45,10 +47,10 @@ export default {
 } satisfies Rule;
 
 /** Whether the call's target is `{name, node}` with a node from `Node.list()`. */
-function asksVisibleNode(file: FileFacts, call: Call): boolean {
+function targetsVisibleNode(file: FileFacts, call: Call): boolean {
   const target = call.args[0] && definitionOf(file, call.args[0]);
   const node = tupleItems(target, 2)[1];
   const chosen = node && definitionOf(file, node);
-  const of = chosen?.kind === 'call' && picksItem.test(calledName(chosen)) ? chosen.args[0] : node;
+  const of = chosen?.kind === 'call' && itemPickingFunctions.test(calledName(chosen)) ? chosen.args[0] : node;
   return of !== undefined && mayComeFrom(file, of, 'nodes');
 }

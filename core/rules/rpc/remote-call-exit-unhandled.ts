@@ -1,15 +1,15 @@
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Clause, calledName, callsBelow, descendants, type Expr, isAtom, type Try } from '../../elixir/ir';
-import { servers } from '../../libraries/functions';
+import { genServerLikeModules } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
 import { missingExitSuggestions } from './edits/exit';
 
 /** The reasons with which a call to a remote process can exit. */
-const reasons = ['noproc', 'nodedown', 'timeout'] as const;
+const exitReasons = ['noproc', 'nodedown', 'timeout'] as const;
 
 /** Functions that wait for a process to reply. */
-const calling = [...servers, ':gen_statem', ':gen'].map((module) => `${module}.call`);
+const serverCallFunctions = [...genServerLikeModules, ':gen_statem', ':gen'].map((module) => `${module}.call`);
 
 export default {
   id: 'remote-call-exit-unhandled',
@@ -27,13 +27,13 @@ export default {
       // Report only if exactly one of the two is caught. With both, only a timeout is missing; with neither, the `catch` has another
       // purpose.
       if (!named || named.has('noproc') === named.has('nodedown')) continue;
-      const missing = reasons.filter((reason) => !named.has(reason));
+      const missing = exitReasons.filter((reason) => !named.has(reason));
       const call = callsBelow(e.body).find((each) => isRemoteCall(file, each));
       const pattern = first.patterns[1];
       if (!call || !pattern) continue;
       yield {
         range: pattern.range,
-        message: `Incomplete \`catch\`: a remote call can also exit with ${missing.map((reason) => exits[reason]).join(' and ')}, which crashes the caller. Catch every exit reason.`,
+        message: `Incomplete \`catch\`: a remote call can also exit with ${missing.map((reason) => exitPatternTexts[reason]).join(' and ')}, which crashes the caller. Catch every exit reason.`,
         related: [{ message: 'This call can go to another node.', range: call.callee }],
         suggestions: () => missingExitSuggestions(file, e, exitClauses(e), missing, project),
       };
@@ -41,7 +41,7 @@ export default {
   },
 } satisfies Rule;
 
-const exits: Readonly<Record<(typeof reasons)[number], string>> = {
+const exitPatternTexts: Readonly<Record<(typeof exitReasons)[number], string>> = {
   noproc: '`{:noproc, _}`',
   nodedown: '`{{:nodedown, node}, _}`',
   timeout: '`{:timeout, _}`',
@@ -69,6 +69,6 @@ function namedReasons(e: Try): ReadonlySet<string> | undefined {
 function isRemoteCall(file: FileFacts, call: Call): boolean {
   const target: Expr | undefined = call.args[0];
   const remoteness = target && remotenessOf(file, target);
-  if (calling.includes(calledName(call))) return remoteness !== undefined;
+  if (serverCallFunctions.includes(calledName(call))) return remoteness !== undefined;
   return remoteness === 'node' && call.module !== undefined && !/^(?:Kernel|Logger|IO|Enum|:ets)$/.test(call.module);
 }

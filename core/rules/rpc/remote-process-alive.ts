@@ -1,5 +1,5 @@
-import { runnersOf } from '../../analysis/calls/call-graph';
-import type { Source } from '../../analysis/solver/flow';
+import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
+import type { FlowSource } from '../../analysis/solver/flow';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, sameValue } from '../../analysis/values/data-flow';
 import { mayComeFrom, originsOf } from '../../analysis/values/origins';
@@ -8,15 +8,15 @@ import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import { hordeRegistry, hordeSupervisors, joining } from '../../libraries/horde';
-import type { Finding, Related, Rule } from '../../lint/rule';
+import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { constantsOf, startsOf } from '../../project/sites';
-import { ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
-import { foundProcesses, isSentProcess } from './analysis/found-processes';
+import { checksNodeOfPid, ownRegistration } from '../../project/usage/cluster-names';
+import { clusterLookupFlow, comesFromMessage } from './analysis/found-processes';
 import { onOwnNodeSuggestions } from './edits/remote-pid';
 
 /** Functions that raise for a process of another node. */
-const raising = [
+const localPidOnlyFunctions = [
   'Process.alive?',
   ':erlang.is_process_alive',
   'Process.info',
@@ -24,7 +24,7 @@ const raising = [
   ':erlang.garbage_collect',
   'Process.register',
 ];
-const terminating = 'DynamicSupervisor.terminate_child';
+const terminateChildFunction = 'DynamicSupervisor.terminate_child';
 
 export default {
   id: 'remote-process-alive',
@@ -35,20 +35,24 @@ export default {
   hasSuggestions: true,
 
   reportsAtOrigin: true,
-  triggers: { calls: [...raising, terminating] },
+  triggers: { calls: [...localPidOnlyFunctions, terminateChildFunction] },
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    const isLocal = (source: Source<string> | undefined) => project && source?.found === hordeRegistry && areRegistriesAlone(project);
+    const isLocal = (source: FlowSource<string> | undefined) =>
+      project && source?.found === hordeRegistry && areHordeRegistriesLocal(project);
     const reported = new Map<Call | Capture, Finding>();
-    for (const use of [...callsTo(file, [...raising, terminating]), ...raising.flatMap((name) => file.captures.get(name) ?? [])]) {
+    for (const use of [
+      ...callsTo(file, [...localPidOnlyFunctions, terminateChildFunction]),
+      ...localPidOnlyFunctions.flatMap((name) => file.captures.get(name) ?? []),
+    ]) {
       const stop = use.kind === 'call' && use.name === 'terminate_child' ? use : undefined;
       const given = use.kind === 'call' ? use.args[stop ? 1 : 0] : listGivenTo(file, use);
-      if (!given || runnersOf(file, use).includes('rescue') || tellsNodesApart(file, use)) continue;
+      if (!given || enclosingRunnersOf(file, use).includes('rescue') || checksNodeOfPid(file, use)) continue;
       if (stop && !isLocalName(file, stop.args[0])) continue;
-      const [source] = foundProcesses.into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
-      const evidence = source ? found(source) : use.kind === 'call' && evidenceFor(file, given, project);
-      if (!evidence || isLocal(source) || (stop && mayBeOfHorde(file, stop, project))) continue;
+      const [source] = clusterLookupFlow.into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
+      const evidence = source ? lookupEvidence(source) : use.kind === 'call' && evidenceFor(file, given, project);
+      if (!evidence || isLocal(source) || (stop && mayBeHordeSupervisor(file, stop, project))) continue;
       reported.set(use, {
         range: use.kind === 'call' ? use.callee : use.range,
         message: message(use, use.kind === 'call' ? use.args.length : use.arity),
@@ -69,7 +73,7 @@ function isLocalName(file: FileFacts, supervisor: Expr | undefined): boolean {
 }
 
 /** Whether the supervisor may be a Horde supervisor, which forwards the `terminate_child/2` request to the child's node. */
-function mayBeOfHorde(file: FileFacts, { args: [supervisor] }: Call, project: ProjectFacts | undefined): boolean {
+function mayBeHordeSupervisor(file: FileFacts, { args: [supervisor] }: Call, project: ProjectFacts | undefined): boolean {
   const [name] = constantsOf(supervisor && definitionOf(file, supervisor));
   const namesOf = (module: string) =>
     startsOf(module, { project, file }).map(({ given, callback }) => given.name?.constants[0] ?? callback);
@@ -92,21 +96,21 @@ function message({ module, name }: Call | Capture, arity: number): string {
   return `Possibly remote pid: ${written} raises for a process on another node. ${instead}`;
 }
 
-const found = ({ at }: Source<string>): Related => ({ message: 'This lookup returns pids from any node.', ...at });
+const lookupEvidence = ({ at }: FlowSource<string>): RelatedPlace => ({ message: 'This lookup returns pids from any node.', ...at });
 
-function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): Related | undefined {
+function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): RelatedPlace | undefined {
   const broadcast = broadcastOf(file, pid, project);
   if (broadcast) return broadcast;
   const module = moduleOf(file, pid);
   const registration = module && ownRegistration(file, module);
-  if (registration && !keepsData(file, registration.at) && isSentProcess(file, pid)) {
+  if (registration && !registersOnlyData(file, registration.at) && comesFromMessage(file, pid)) {
     return { message: 'Processes on any node can send to the name registered here.', range: registration.at.range };
   }
-  return pid.kind === 'field' ? nodesOfRecord(file, pid) : undefined;
+  return pid.kind === 'field' ? findNodeMembershipCheck(file, pid) : undefined;
 }
 
 /** Whether the Horde registration only stores data: the server also has a local name, by which it is called. */
-function keepsData(file: FileFacts, registration: Expr): boolean {
+function registersOnlyData(file: FileFacts, registration: Expr): boolean {
   if (registration.kind !== 'call' || registration.module !== hordeRegistry) return false;
   return callsTo(file, ['GenServer.start_link']).some(
     (start) => moduleOf(file, start) === moduleOf(file, registration) && isLocalName(file, keywordValue(start.args[2], 'name')),
@@ -114,7 +118,7 @@ function keepsData(file: FileFacts, registration: Expr): boolean {
 }
 
 /** If the pid comes from a `{tag, pid}` message to `handle_info/2`, finds a cluster-wide broadcast with that tag. */
-function broadcastOf(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): Related | undefined {
+function broadcastOf(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): RelatedPlace | undefined {
   const [origin] = originsOf(file, pid);
   if (origin?.kind !== 'parameter' || origin.index !== 0 || !origin.clause.def.callback?.endsWith('.handle_info/2')) return undefined;
   const tag = tagOf(origin.clause.clause.patterns[0]);
@@ -135,7 +139,7 @@ const listsOfNodes = onceFor((about: FunctionClause | FileFacts, file: FileFacts
 );
 
 /** For `job.pid`, finds a check such as `node() in job.nodes`, which shows that the process may be on another node. */
-function nodesOfRecord(file: FileFacts, pid: Field): Related | undefined {
+function findNodeMembershipCheck(file: FileFacts, pid: Field): RelatedPlace | undefined {
   const clause = functionClauseOf(file, pid);
   for (const e of listsOfNodes(clause ?? file, file)) {
     const test = parentOf(file, e);
@@ -149,7 +153,7 @@ function nodesOfRecord(file: FileFacts, pid: Field): Related | undefined {
 }
 
 /** Whether the project's Horde registries all lack `members`, so that each holds only local processes. */
-function areRegistriesAlone(project: ProjectFacts): boolean {
+function areHordeRegistriesLocal(project: ProjectFacts): boolean {
   const alone = startsOf(hordeRegistry, { project }).map(({ callback, isComplete, given }) => !callback && isComplete && !given.members);
   return alone.length > 0 && alone.every(Boolean) && !joining.some(project.code.mentions);
 }

@@ -1,9 +1,9 @@
 import { callSiteOf } from '../../analysis/calls/call-graph';
-import { entriesOf, lifetimeOf, waiterOf } from '../../analysis/processes/entry-points';
+import { blockedCallerOf, entryPointsOf, lifetimeOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { isLogging } from '../../analysis/values/logging';
-import { type Call, calledName, type Expr, hasPart, statementsOf } from '../../elixir/ir';
-import { servers } from '../../libraries/functions';
+import { type Call, calledName, containsKind, type Expr, statementsOf } from '../../elixir/ir';
+import { genServerLikeModules } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { rescueToCatchFix, rescueToCatchSuggestions } from './edits/exit';
 
@@ -21,18 +21,18 @@ export default {
       if (e.kind !== 'try' || e.rescue.length === 0 || e.catch.length > 0 || e.otherwise.length > 0) continue;
       // Check only catch-all clauses (`_` or `error`), not those that name an exception.
       if (!e.rescue.every(({ patterns }) => patterns[0]?.kind === 'variable')) continue;
-      const [call, other] = statementsOf(e.body).filter((each) => !isLogging(each) && !namesValue(each));
-      if (call?.kind !== 'call' || other || !exits(call)) continue;
+      const [call, other] = statementsOf(e.body).filter((each) => !isLogging(each) && !isSimpleBinding(each));
+      if (call?.kind !== 'call' || other || !failsOnlyByExit(call)) continue;
       const code = codeAround(file, undefined);
-      const isProcess = waiterOf(code, file, call)?.kind === 'process';
+      const isProcess = blockedCallerOf(code, file, call)?.kind === 'process';
       // LiveView and channel clients rejoin after a crash, so it is serious only if a lost node crashes all of them.
-      const rejoins = entriesOf(code, callSiteOf(file, call)).every((entry) => entry.kind !== 'callback' || lifetimeOf(entry));
+      const rejoins = entryPointsOf(code, callSiteOf(file, call)).every((entry) => entry.kind !== 'callback' || lifetimeOf(entry));
       const fix = rescueToCatchFix(file, e);
       yield {
         range: call.callee,
         message: `\`rescue\` does not catch exits: if the called process is dead or times out, ${isProcess ? 'this process' : 'the caller'} crashes. Use \`catch :exit, _\`.`,
         ...(rejoins && call.args[0]?.kind !== 'tuple' && { severity: 'info' as const }),
-        ...(!isProcess && { severity: 'info' as const, strict: !isFound(call) }),
+        ...(!isProcess && { severity: 'info' as const, strict: !hasDynamicTarget(call) }),
         ...(fix ? { fix } : { suggestions: () => rescueToCatchSuggestions(file, e) }),
       };
     }
@@ -40,22 +40,22 @@ export default {
 } satisfies Rule;
 
 /** Whether the target is a variable or field, so a process that may be gone. A named server usually lives as long as its callers. */
-const isFound = ({ args: [target] }: Call): boolean => target?.kind === 'variable' || target?.kind === 'field';
+const hasDynamicTarget = ({ args: [target] }: Call): boolean => target?.kind === 'variable' || target?.kind === 'field';
 
 /** Matches a binding that cannot raise, such as `wait = 5_000`. */
-const namesValue = (e: Expr): boolean =>
-  e.kind === 'match' && e.pattern.kind === 'variable' && !hasPart(e, 'call', 'field', 'binary', 'apply');
+const isSimpleBinding = (e: Expr): boolean =>
+  e.kind === 'match' && e.pattern.kind === 'variable' && !containsKind(e, 'call', 'field', 'binary', 'apply');
 
-const exiting = new RegExp(
-  String.raw`^(?:(?:${servers.join('|')}|:gen_statem)\.call|GenServer\.stop|Agent\.(?:get|update|get_and_update|stop)|Task\.await(?:_many)?)$`,
+const exitingCallPattern = new RegExp(
+  String.raw`^(?:(?:${genServerLikeModules.join('|')}|:gen_statem)\.call|GenServer\.stop|Agent\.(?:get|update|get_and_update|stop)|Task\.await(?:_many)?)$`,
 );
 
 /** Whether the call can fail only with an exit, and its arguments cannot raise either. */
-function exits(call: Call): boolean {
-  return exiting.test(calledName(call)) && call.args.every(isPlain);
+function failsOnlyByExit(call: Call): boolean {
+  return exitingCallPattern.test(calledName(call)) && call.args.every(isSimpleArgument);
 }
 
-function isPlain(e: Expr): boolean {
-  if (e.kind === 'tuple') return e.items.every(isPlain);
+function isSimpleArgument(e: Expr): boolean {
+  if (e.kind === 'tuple') return e.items.every(isSimpleArgument);
   return e.kind !== 'call' || (e.module === 'Kernel' && e.args.length === 0);
 }

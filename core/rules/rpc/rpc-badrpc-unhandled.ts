@@ -1,5 +1,5 @@
-import { runnersOf } from '../../analysis/calls/call-graph';
-import { badrpc, fatesOf, type Outcome, outcomesOf } from '../../analysis/solver/outcomes';
+import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
+import { badrpcResult, type Outcome, outcomesAcrossFiles, outcomesOf } from '../../analysis/solver/outcomes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { usesOfPattern } from '../../analysis/values/bindings';
 import { resultsOf } from '../../analysis/values/data-flow';
@@ -8,7 +8,7 @@ import { callsTo, type FileFacts, firstFound, functionClauseOf, parentOf } from 
 import { atomOrTagOf, type Call, type Expr, isUnderscored, tupleItems } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { isLocal, isWrapper } from '../../project/usage/remote';
+import { isInRpcWrapper, targetsLocalNode } from '../../project/usage/remote';
 import { misuseOf, namesBadrpc } from './analysis/collected-results';
 import {
   badrpcClauseSuggestions,
@@ -22,7 +22,7 @@ import {
 const calls = functionsWhere(({ badrpc }) => badrpc);
 const triggers = [...calls, ':rpc.multicall'];
 /** Matches functions that inspect the result, or pass it to code that is assumed to. */
-const looks = /^(?:is_\w+|match\?|to_string|then|tap|elem|send|reply)$/;
+const inspectingCallPattern = /^(?:is_\w+|match\?|to_string|then|tap|elem|send|reply)$/;
 
 export default {
   id: 'rpc-badrpc-unhandled',
@@ -34,14 +34,14 @@ export default {
 
   *check(file, context) {
     for (const call of callsTo(file, calls)) {
-      if (isLocal(file, call) || isWrapper(file, call, context)) continue;
-      const outcomes = outcomesOf(file, call, badrpc);
+      if (targetsLocalNode(file, call) || isInRpcWrapper(file, call, context)) continue;
+      const outcomes = outcomesOf(file, call, badrpcResult);
       const finding = isTruthTest(file, call)
-        ? takenForTrue(file, call)
-        : (firstFound(outcomes, (outcome) => unhandled(file, call, outcome, context)) ?? misusedLater(file, call, outcomes));
+        ? truthinessFinding(file, call)
+        : (firstFound(outcomes, (outcome) => findingForOutcome(file, call, outcome, context)) ?? misusedLater(file, call, outcomes));
       if (!finding) continue;
       const branching = outcomes[0]?.by;
-      const check = runnersOf(file, call).includes('rescue') ? call : outcomes.find(looksAt)?.by;
+      const check = enclosingRunnersOf(file, call).includes('rescue') ? call : outcomes.find(mayCheckFailure)?.by;
       yield {
         suggestions: () =>
           branching?.kind === 'case'
@@ -69,17 +69,17 @@ export default {
 /** Reports a result that is misused later: as an element of a collection, or by a caller in the file. */
 function misusedLater(file: FileFacts, call: Call, [first]: readonly Outcome[]): Finding | undefined {
   const holders = first?.by.kind === 'case' ? usesOfPattern(file, first.branch?.pattern) : [call];
-  const misuse = misuseOf(file, holders, takesApart);
+  const misuse = misuseOf(file, holders, raisesOnTuple);
   if (!misuse) return undefined;
   const { effect, by } = misuse;
   const related = [{ message: 'The result is used as a value here.', range: by.kind === 'call' ? by.callee : by.range }];
-  if (effect === 'is truthy') return { ...takenForTrue(file, call), related };
+  if (effect === 'is truthy') return { ...truthinessFinding(file, call), related };
   const outcome = effect === 'raises' ? 'and a later use of it raises' : 'which `Enum.max` ranks above any number';
   const suggestions = () => skippedFailureSuggestions(file, call, misuse);
-  return { range: call.range, message: `${failed}, ${outcome}. Handle it first.`, severity: 'info', related, suggestions };
+  return { range: call.range, message: `${failureMessagePrefix}, ${outcome}. Handle it first.`, severity: 'info', related, suggestions };
 }
 
-const takenForTrue = (file: FileFacts, call: Call): Finding => ({
+const truthinessFinding = (file: FileFacts, call: Call): Finding => ({
   range: call.range,
   message: `Unhandled RPC failure: a node that is down gives \`{:badrpc, reason}\`, which is truthy and counts as success here. ${isPredicate(call) ? 'Compare with `true`.' : 'Take a failure for `nil`.'}`,
   suggestions: () => truthSuggestions(file, call),
@@ -89,9 +89,9 @@ const hasOperands = (by: Expr): boolean =>
   by.kind === 'binary' ? /^(?:[-+*/<>]|<=|>=|\+\+|--|<>)$/.test(by.operator) : /^(?:field|access|for|arrow)$/.test(by.kind);
 
 /** Whether `by` raises on a tuple operand. Comparisons never raise, and functions such as `put` accept any value. */
-const takesApart = (by: Expr): boolean =>
+const raisesOnTuple = (by: Expr): boolean =>
   by.kind === 'call'
-    ? iterates(by) && !/^(?:put|put_new|insert_at|wrap|flatten|member\?|get)$/.test(by.name)
+    ? expectsNonTuple(by) && !/^(?:put|put_new|insert_at|wrap|flatten|member\?|get)$/.test(by.name)
     : hasOperands(by) && !(by.kind === 'binary' && /^[<>]=?$/.test(by.operator));
 
 /** Finds where `results` from `{results, bad_nodes}` is destructured or aggregated, in a function that never mentions `:badrpc`. */
@@ -109,9 +109,9 @@ function resultUse(file: FileFacts, call: Call): Expr | undefined {
 }
 
 /** Whether this use may check for the failure. One such use silences the finding for all others. */
-function looksAt({ kind, by, at, shape }: Outcome): boolean {
-  if (kind !== 'operand' || shape !== badrpc.shape) return kind === 'named';
-  if (by.kind === 'call') return looks.test(by.name) && !(by.name === 'send' && by.args[0] === at);
+function mayCheckFailure({ kind, by, at, shape }: Outcome): boolean {
+  if (kind !== 'operand' || shape !== badrpcResult.shape) return kind === 'named';
+  if (by.kind === 'call') return inspectingCallPattern.test(by.name) && !(by.name === 'send' && by.args[0] === at);
   return by.kind === 'binary' && /^(?:[=!]=|===|!==|in|not in)$/.test(by.operator);
 }
 
@@ -125,32 +125,32 @@ function reportsSuccess(file: FileFacts, { by, branch }: Outcome): boolean {
 }
 
 /** Returns the finding for one use of the result. A crash is only `info`: it is noticed, and the next call may succeed. */
-function unhandled(file: FileFacts, call: Call, outcome: Outcome, { project }: Context): Finding | undefined {
+function findingForOutcome(file: FileFacts, call: Call, outcome: Outcome, { project }: Context): Finding | undefined {
   const { kind, at, by, shape, branch } = outcome;
-  if (shape !== badrpc.shape || kind === 'named') return undefined;
+  if (shape !== badrpcResult.shape || kind === 'named') return undefined;
   const severity = 'info' as const;
   const source = { message: 'The result comes from this call.', range: call.callee };
-  const atCall = (rest: string): Finding => ({ range: call.range, severity, message: `${failed}, ${rest}` });
+  const atCall = (rest: string): Finding => ({ range: call.range, severity, message: `${failureMessagePrefix}, ${rest}` });
   if (kind === 'unmatched' && by.kind === 'match') return atCall('and this match crashes. Handle it unless the crash is intended.');
   if (kind === 'unmatched') return atCall('which matches no clause and crashes the caller. Add a clause.');
   if (branch && 'pattern' in by && takesReasonForValue(by.pattern))
-    return { range: by.pattern.range, message: blindMatch, related: [source] };
+    return { range: by.pattern.range, message: ignoredTagMessage, related: [source] };
   if (reportsSuccess(file, outcome)) {
-    const handler = fatesOf(codeAround(file, project), file, call, badrpc).find((fate) => fate.kind === 'named');
+    const handler = outcomesAcrossFiles(codeAround(file, project), file, call, badrpcResult).find((fate) => fate.kind === 'named');
     const silencedBy = handler && { ...handler, message: 'A caller takes `:badrpc` in this clause.' };
     return { ...atCall('which is passed on as a success. Match on it first.'), silencedBy };
   }
   if (kind !== 'operand' || functionClauseOf(file, at) !== functionClauseOf(file, call)) return undefined;
   const isCollected = by.kind === 'for' && !by.steps.includes(at);
-  if (isCollected || !(by.kind === 'call' ? iterates(by) : hasOperands(by))) return undefined;
-  const message = `${failed}, which is used here as a valid result. Match on it first.`;
+  if (isCollected || !(by.kind === 'call' ? expectsNonTuple(by) : hasOperands(by))) return undefined;
+  const message = `${failureMessagePrefix}, which is used here as a valid result. Match on it first.`;
   if (by.kind === 'call' && by.piped && by.args[0] === at) return { range: by.callee, severity, message, related: [source] };
   return { range: at.range, severity, message, related: call.range.start < at.range.start ? [source] : [] };
 }
 
-const failed = 'Unhandled RPC failure: if the node is down or the call fails, the result is `{:badrpc, reason}`';
+const failureMessagePrefix = 'Unhandled RPC failure: if the node is down or the call fails, the result is `{:badrpc, reason}`';
 
-const blindMatch =
+const ignoredTagMessage =
   'Unhandled RPC failure: this pattern also matches `{:badrpc, reason}` and binds the failure reason as the value. Match on the failure first.';
 
 /** Matches `{_, value}`, which ignores the tag. */
@@ -160,7 +160,7 @@ function takesReasonForValue(pattern: Expr): boolean {
 }
 
 /** Whether the call is to a standard function that expects a collection, string or number, and so crashes on a tuple. */
-function iterates(call: Call): boolean {
+function expectsNonTuple(call: Call): boolean {
   if (call.module === undefined) return false;
   return (
     /^(?:Enum|Stream|Map|Keyword|List|String|Integer|MapSet|:lists|:maps)$/.test(call.module) ||

@@ -1,21 +1,21 @@
-import { runnersOf } from '../../analysis/calls/call-graph';
-import { boundOf } from '../../analysis/processes/waiting';
+import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
+import { waitLimitOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf, usesVariableBoundIn } from '../../analysis/values/bindings';
 import { mayComeFrom } from '../../analysis/values/origins';
-import { namesTag } from '../../analysis/values/pattern-matching';
+import { patternHasTag } from '../../analysis/values/pattern-matching';
 import { patternsMatching } from '../../analysis/values/result-branches';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, tupleItems } from '../../elixir/ir';
-import { argumentOf, doesAny, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import type { Related, Rule } from '../../lint/rule';
+import { argumentOf, functionsWhere, hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
+import type { RelatedPlace, Rule } from '../../lint/rule';
 import { isInteractive } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
 
 const calls = [...functionsWhere(({ waits, node }) => waits && node !== undefined), 'GenServer.call'];
 
 /** Matches functions that run a callback for every element, without stopping early. */
-const visiting =
+const fullIterationPattern =
   /^(?:each|map|flat_map|reduce|map_reduce|filter|reject|into|group_by|split_with|sum_by|map_join|foldl|foldr|with_index|count|sort_by)$/;
 
 export default {
@@ -31,9 +31,10 @@ export default {
       const node = nodeOf(call);
       const loop = node && loopOver(file, call, node);
       if (!loop || reported.has(loop) || isHandledByWrapper(file, call)) continue;
-      const silencedBy = taskPerItem(file, call, loop) ?? boundOf(codeAround(file, project), file, call);
+      const silencedBy = taskPerItem(file, call, loop) ?? waitLimitOf(codeAround(file, project), file, call);
       if (!silencedBy) reported.add(loop);
-      const raises = !libraryFunctionOf(call)?.badrpc && !runnersOf(file, call).includes(call.module === 'GenServer' ? 'catch' : 'rescue');
+      const raises =
+        !libraryFunctionOf(call)?.badrpc && !enclosingRunnersOf(file, call).includes(call.module === 'GenServer' ? 'catch' : 'rescue');
       const differs = call.args.slice(1).some((arg) => usesVariableBoundIn(file, arg, loop.range));
       const instead = differs ? '`Task.async_stream/3`' : call.module === 'GenServer' ? '`GenServer.multi_call/4`' : '`:erpc.multicall/5`';
       yield {
@@ -49,11 +50,11 @@ export default {
 /** Whether the call is in a wrapper that handles failures. Switching to a multicall would bypass that wrapper. */
 const isHandledByWrapper = (file: FileFacts, call: Call): boolean =>
   call.writtenIn !== undefined &&
-  (runnersOf(file, call).length > 0 || patternsMatching(file, call).some((pattern) => namesTag(pattern, 'badrpc')));
+  (enclosingRunnersOf(file, call).length > 0 || patternsMatching(file, call).some((pattern) => patternHasTag(pattern, 'badrpc')));
 
-function taskPerItem(file: FileFacts, call: Call, loop: Expr): Related | undefined {
+function taskPerItem(file: FileFacts, call: Call, loop: Expr): RelatedPlace | undefined {
   const task = [...ancestorsOf(file, call)].find(
-    (e) => e.kind === 'call' && contains(loop.range, e.range) && doesAny(e, 'another process'),
+    (e) => e.kind === 'call' && contains(loop.range, e.range) && hasAnyEffect(e, 'another process'),
   );
   return task && { message: 'Each call runs in a process of its own.', range: task.range };
 }
@@ -77,7 +78,7 @@ function loopOver(file: FileFacts, call: Call, node: Expr): Expr | undefined {
 
 function isLoop(e: Expr): boolean {
   if (e.kind === 'for') return true;
-  return e.kind === 'call' && visiting.test(e.name) && /^(?:Enum|:lists|:ets|Map|Keyword|MapSet)$/.test(e.module ?? '');
+  return e.kind === 'call' && fullIterationPattern.test(e.name) && /^(?:Enum|:lists|:ets|Map|Keyword|MapSet)$/.test(e.module ?? '');
 }
 
 function areNodes(file: FileFacts, list: Expr): boolean {

@@ -1,11 +1,11 @@
-import { waiterOf } from '../../analysis/processes/entry-points';
-import { boundOf } from '../../analysis/processes/waiting';
+import { blockedCallerOf } from '../../analysis/processes/entry-points';
+import { waitLimitOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { clausesCalledBy, reachedFrom, usingClausesOf } from '../../analysis/values/data-flow';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, findFunction, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { endless, endlessCalls, isInteractive, isLocal, isWrapper } from '../../project/usage/remote';
+import { callsWithoutTimeout, isInRpcWrapper, isInteractive, noTimeoutFunctions, targetsLocalNode } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
 import { finiteTimeoutSuggestions, timeoutSuggestions } from './edits/timeout';
 
@@ -17,18 +17,18 @@ export default {
   yieldsTo: ['rpc-in-loop'],
   hasSuggestions: true,
   reportsAtOrigin: true,
-  triggers: { calls: [...endless, 'GenServer.call/3'] },
+  triggers: { calls: [...noTimeoutFunctions, 'GenServer.call/3'] },
 
   *check(file, context) {
-    const unbounded = endlessCalls(file).filter((call) => !isLocal(file, call) && !isWrapper(file, call, context));
+    const unbounded = callsWithoutTimeout(file).filter((call) => !targetsLocalNode(file, call) && !isInRpcWrapper(file, call, context));
     for (const call of unbounded) {
-      const calls = unbounded.length > callLimit ? undefined : [call, ...runWith(file, call, unbounded)];
+      const calls = unbounded.length > callLimit ? undefined : [call, ...callsSharingCaller(file, call, unbounded)];
       const name = `${call.module}.${call.name}/${call.args.length}`;
       const advice = name.endsWith('.multi_call/2') ? 'Use `multi_call/4` with a timeout' : 'Pass a timeout';
       yield {
         range: call.callee,
-        message: `Remote call without a timeout: if a node hangs, \`${name}\` blocks ${heldUp(file, call, context)} forever. ${advice}.`,
-        ...waiting(file, call, context),
+        message: `Remote call without a timeout: if a node hangs, \`${name}\` blocks ${describeBlockedCaller(file, call, context)} forever. ${advice}.`,
+        ...callerDependentFields(file, call, context),
         suggestions: () => (calls ? timeoutSuggestions(file, calls, context.project) : []),
       };
     }
@@ -37,8 +37,8 @@ export default {
       if (!timeout || !isAtom(timeout, 'infinity') || !isRemoteTarget(file, call.args[0])) continue;
       yield {
         range: timeout.range,
-        message: `Remote call with an infinite timeout: a node that hangs blocks ${heldUp(file, call, context)} forever. Pass a finite timeout and handle the exit.`,
-        ...waiting(file, call, context),
+        message: `Remote call with an infinite timeout: a node that hangs blocks ${describeBlockedCaller(file, call, context)} forever. Pass a finite timeout and handle the exit.`,
+        ...callerDependentFields(file, call, context),
         suggestions: () => finiteTimeoutSuggestions(file, call, context.project),
       };
     }
@@ -52,7 +52,7 @@ const callLimit = 40;
  * Returns the other calls that block the same caller: those in the function, its local callers, and all their callees. A callback's clauses
  * count together, since they share a process.
  */
-function runWith(file: FileFacts, call: Call, all: readonly Call[]): readonly Call[] {
+function callsSharingCaller(file: FileFacts, call: Call, all: readonly Call[]): readonly Call[] {
   const own = functionClauseOf(file, call);
   if (!own || all.length === 1) return [];
   const callers = reachedFrom([own], ({ def }) => usingClausesOf(file, def));
@@ -71,8 +71,8 @@ const calleesOf = onceFor((clause: FunctionClause, file: FileFacts): readonly Fu
   }),
 );
 
-function heldUp(file: FileFacts, call: Call, { project }: Context): string {
-  const waiter = waiterOf(codeAround(file, project), file, call);
+function describeBlockedCaller(file: FileFacts, call: Call, { project }: Context): string {
+  const waiter = blockedCallerOf(codeAround(file, project), file, call);
   if (!waiter) return 'the caller';
   return waiter.kind === 'request' ? 'the request' : `the process in \`${waiter.callback}\``;
 }
@@ -81,12 +81,12 @@ function heldUp(file: FileFacts, call: Call, { project }: Context): string {
  * Returns the finding's fields that depend on the callers: an outer timeout that silences it, its severity, and a blocked caller in another
  * file.
  */
-function waiting(file: FileFacts, call: Call, { project }: Context): Pick<Finding, 'related' | 'severity' | 'silencedBy'> {
+function callerDependentFields(file: FileFacts, call: Call, { project }: Context): Pick<Finding, 'related' | 'severity' | 'silencedBy'> {
   const code = codeAround(file, project);
-  const waiter = waiterOf(code, file, call);
+  const waiter = blockedCallerOf(code, file, call);
   const isElsewhere = waiter !== undefined && waiter.path !== file.path;
   return {
-    silencedBy: boundOf(code, file, call),
+    silencedBy: waitLimitOf(code, file, call),
     ...(!waiter && isInteractive(file, call) && { severity: 'hint' }),
     ...(isElsewhere && { related: [{ message: 'This is blocked until the call returns.', range: waiter.range, path: waiter.path }] }),
   };

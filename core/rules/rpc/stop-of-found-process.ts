@@ -1,14 +1,14 @@
-import { runnersOf } from '../../analysis/calls/call-graph';
+import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
 import { callBehind } from '../../analysis/values/bindings';
 import { isLogged } from '../../analysis/values/logging';
 import { statementsAfter } from '../../analysis/values/result-branches';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, callsBelow } from '../../elixir/ir';
-import { servers } from '../../libraries/functions';
+import { genServerLikeModules } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { stopIfRunningSuggestions } from './edits/exit';
 
-const stops = [...servers, 'Agent', 'Supervisor', 'DynamicSupervisor'].map((module) => `${module}.stop`);
+const stopFunctions = [...genServerLikeModules, 'Agent', 'Supervisor', 'DynamicSupervisor'].map((module) => `${module}.stop`);
 
 export default {
   id: 'stop-of-found-process',
@@ -16,11 +16,11 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
-  triggers: { calls: stops },
+  triggers: { calls: stopFunctions },
 
   *check(file) {
-    for (const call of callsTo(file, stops)) {
-      if (!isFound(file, call) || runnersOf(file, call).includes('catch') || !hasMore(file, call)) continue;
+    for (const call of callsTo(file, stopFunctions)) {
+      if (!targetComesFromLookup(file, call) || enclosingRunnersOf(file, call).includes('catch') || !hasWorkAfter(file, call)) continue;
       yield {
         range: call.callee,
         message:
@@ -31,11 +31,11 @@ export default {
   },
 } satisfies Rule;
 
-function isFound(file: FileFacts, { args: [target] }: Call): boolean {
+function targetComesFromLookup(file: FileFacts, { args: [target] }: Call): boolean {
   const call = callBehind(file, target);
   return [call, call?.replaces].some((each) => /^(?:whereis|lookup)(?:_|$)/.test(each?.name ?? ''));
 }
 
 /** Whether any call other than logging follows in the function. */
-const hasMore = (file: FileFacts, call: Call): boolean =>
+const hasWorkAfter = (file: FileFacts, call: Call): boolean =>
   [call, ...ancestorsOf(file, call)].flatMap((e) => statementsAfter(file, e).flatMap(callsBelow)).some((next) => !isLogged(file, next));

@@ -2,16 +2,16 @@ import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf
 import type { Call } from '../../elixir/ir';
 import { descendants } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import type { Context, Finding, Related, Rule } from '../../lint/rule';
+import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
-import { type Cookie, cookieSetters, cookiesInCode, cookiesInManifests, isForTrying } from './analysis/cookies';
+import { type Cookie, cookieSetters, cookiesInCode, cookiesInManifests, isDevOrExampleConfig } from './analysis/cookies';
 import { isConditional, isOpenGossip } from './analysis/gossip';
 import { untrustedSource } from './analysis/untrusted';
-import { withoutCookie } from './edits/cookie';
+import { suggestCookieFromEnv } from './edits/cookie';
 
 /** Functions whose arguments choose a node to connect to, or code to run there. */
-const remote = [
+const remoteCallFunctions = [
   'Node.connect',
   ':net_kernel.connect_node',
   ...functionsWhere(({ node, runs }) => node !== undefined && runs !== undefined),
@@ -25,32 +25,37 @@ export default {
   hasSuggestions: true,
   triggers: {
     words: ['cookie', 'Gossip'],
-    calls: [...cookieSetters, ...remote],
+    calls: [...cookieSetters, ...remoteCallFunctions],
     manifestWords: ['setcookie', 'RELEASE_COOKIE'],
   },
 
   *check(file, context) {
-    if (isForTrying(file.path)) return;
+    if (isDevOrExampleConfig(file.path)) return;
     const cookies = cookiesInCode(file, context.project);
     for (const cookie of cookies)
-      yield { ...hardCoded(cookie, context.project, cookies), ...(cookie.kind === 'release' && { severity: 'info' as const }) };
+      yield {
+        ...hardCodedCookieFinding(cookie, context.project, cookies),
+        ...(cookie.kind === 'release' && { severity: 'info' as const }),
+      };
     for (const topology of topologiesIn(file)) yield* openGossip(file, context, topology);
-    for (const call of callsTo(file, remote)) {
+    for (const call of callsTo(file, remoteCallFunctions)) {
       const runs = libraryFunctionOf(call)?.runs;
-      if (runs === undefined || call.args.length > runs + 2) yield* foreignCalls(file, call, runs === undefined ? [0] : [runs, runs + 1]);
+      if (runs === undefined || call.args.length > runs + 2)
+        yield* checkUntrustedArguments(file, call, runs === undefined ? [0] : [runs, runs + 1]);
     }
   },
 
   *checkProject(project) {
     // Only `info`: people who can read the repository usually cannot reach the distribution port.
-    for (const cookie of cookiesInManifests(project)) yield { ...hardCoded(cookie, project), path: cookie.path, severity: 'info' };
+    for (const cookie of cookiesInManifests(project))
+      yield { ...hardCodedCookieFinding(cookie, project), path: cookie.path, severity: 'info' };
   },
 } satisfies Rule;
 
-const hardCoded = (cookie: Cookie, project: ProjectFacts | undefined, others: readonly Cookie[] = []): Finding => ({
+const hardCodedCookieFinding = (cookie: Cookie, project: ProjectFacts | undefined, others: readonly Cookie[] = []): Finding => ({
   range: cookie.range,
   message: 'Hard-coded cookie: anyone who has it and can reach a node can run code there. Read it from the environment.',
-  suggestions: () => withoutCookie(cookie, others, project),
+  suggestions: () => suggestCookieFromEnv(cookie, others, project),
 });
 
 function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr): Iterable<Finding> {
@@ -63,7 +68,7 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
   };
 }
 
-function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]): Iterable<Finding> {
+function* checkUntrustedArguments(file: FileFacts, call: Call, indices: readonly number[]): Iterable<Finding> {
   const named = indices.flatMap((index, position) => {
     const argument = call.args[index];
     const source = argument && untrustedSource(file, argument);
@@ -85,7 +90,7 @@ function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]):
 }
 
 /** Finds a membership test on untrusted data in the function, which is taken to be an allowlist. */
-const allowListIn = onceFor((about: FunctionClause | FileFacts, file: FileFacts): Related | undefined => {
+const allowListIn = onceFor((about: FunctionClause | FileFacts, file: FileFacts): RelatedPlace | undefined => {
   const test = exprsIn(file, about).find((e) => {
     const sought =
       e.kind === 'binary' && /^(?:not )?in$/.test(e.operator)

@@ -4,7 +4,7 @@ import { arrowValuesOf, type Expr, isAtom } from '../../elixir/ir';
 import { decoder } from '../../libraries/phoenix';
 import type { Rule } from '../../lint/rule';
 import { exchangesNodeNames } from './analysis/node-names';
-import { type Entry, untrustedSource } from './analysis/untrusted';
+import { type InputSourceKind, untrustedSource } from './analysis/untrusted';
 
 export default {
   id: 'unsafe-binary-to-term',
@@ -24,7 +24,7 @@ export default {
       yield {
         range: call.callee,
         message: messageFor(source.found, isSafe, hasNewAtoms),
-        ...(isSafe && { severity: runIn(file).has(call) ? 'warning' : 'info' }),
+        ...(isSafe && { severity: executedOriginsIn(file).has(call) ? 'warning' : 'info' }),
         ...((source.found === 'signed' || source.found === 'queue') && { severity: 'info' as const }),
         related: [{ message: 'The untrusted data enters here.', ...source.at }],
       };
@@ -33,7 +33,7 @@ export default {
 } satisfies Rule;
 
 /** Returns the origins of the values that the file calls or enumerates. A decoded function among them would be executed. */
-const runIn = onceFor((file: FileFacts): ReadonlySet<Expr> => {
+const executedOriginsIn = onceFor((file: FileFacts): ReadonlySet<Expr> => {
   const run = collect(file.exprs, (e) => {
     if (e.kind === 'apply') return e.fun;
     if (e.kind === 'for') return arrowValuesOf(e);
@@ -47,7 +47,7 @@ const isClient = (file: FileFacts): boolean =>
   callsTo(file, [':gen_tcp.connect', ':ssl.connect']).length > 0 &&
   callsTo(file, [':gen_tcp.accept', ':ssl.handshake', ':gen_udp.open']).length === 0;
 
-function messageFor(from: Entry, isSafe: boolean, hasNewAtoms: boolean): string {
+function messageFor(from: InputSourceKind, isSafe: boolean, hasNewAtoms: boolean): string {
   if (hasNewAtoms && from !== 'signed')
     return `Unsafe deserialization: ${from} data can exhaust the atom table or carry code. Send node names as strings, then decode with \`[:safe]\`.`;
   if (from === 'signed')

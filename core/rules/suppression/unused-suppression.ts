@@ -1,7 +1,7 @@
 import type { FileFacts } from '../../elixir/facts';
 import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule, SuppressedRule, Suppression } from '../../lint/rule';
-import { removal, replaceBy, wholeComment } from './edits/comments';
+import { removeRuleFix, replaceBy, wholeComment } from './edits/comments';
 
 export default {
   id: 'unused-suppression',
@@ -31,7 +31,7 @@ function* findingFor(file: FileFacts, suppression: Suppression, rule: Suppressed
     yield {
       range,
       message: `Unused suppression: \`${id}\` reports nothing here, and the comment would hide a future finding. Remove the rule from the comment.`,
-      fix: removal(file.text, suppression, rule),
+      fix: removeRuleFix(file.text, suppression, rule),
     };
   } else if (rule.effect === 'unknown rule' && rule.nearest !== undefined) {
     const message = `Unknown rule \`${id}\`: this suppression has no effect. Did you mean \`${rule.nearest}\`?`;
@@ -40,7 +40,7 @@ function* findingFor(file: FileFacts, suppression: Suppression, rule: Suppressed
     yield {
       range,
       message: `Unknown rule \`${id}\`: this suppression has no effect. Remove the rule from the comment.`,
-      fix: removal(file.text, suppression, rule),
+      fix: removeRuleFix(file.text, suppression, rule),
     };
   }
 }

@@ -12,7 +12,7 @@ import { hostsOf, type TopologyExpr, topologiesIn } from '../../project/topologi
 import type { Range } from '../../text/positions';
 
 /** Clusters with more nodes than this are reported. */
-const limit = 50;
+const maxFullMeshNodes = 50;
 
 export default {
   id: 'full-mesh-too-large',
@@ -25,13 +25,15 @@ export default {
   },
 
   *check(file, { project }) {
-    const listed = isFullMesh(project ?? { config: configIn(file), release: [] }) ? largestList(file, meshedIn(file)) : undefined;
+    const listed = isFullMesh(project ?? { config: configIn(file), release: [] })
+      ? largestList(file, fullMeshTopologiesIn(file))
+      : undefined;
     if (listed) yield finding(listed.range, listed.count);
   },
 
   *checkProject(project) {
     const { most, dnsQuery } = largestDeployment(project) ?? {};
-    if (!most || most.count <= limit) return;
+    if (!most || most.count <= maxFullMeshNodes) return;
     const meshes = project.topologies.flatMap(({ path }) => project.code.gatherIn(path, meshesIn));
     const first = meshes[0] ?? dnsQuery ?? dnsQueryOf(project);
     // An oversized `hosts` list is already reported by `check`.
@@ -42,13 +44,13 @@ export default {
 } satisfies Rule;
 
 /** The topologies of production that connect every node with every other one. */
-function meshedIn(file: FileFacts): readonly TopologyExpr[] {
-  return topologiesIn(file).filter((topology) => isInProduction(topology) && !isPartial(file, topology));
+function fullMeshTopologiesIn(file: FileFacts): readonly TopologyExpr[] {
+  return topologiesIn(file).filter((topology) => isInProduction(topology) && !isPartialMesh(file, topology));
 }
 
 function meshesIn(file: FileFacts) {
-  const isListed = largestList(file, meshedIn(file)) !== undefined;
-  return meshedIn(file).flatMap(({ strategy, strategyName }) =>
+  const isListed = largestList(file, fullMeshTopologiesIn(file)) !== undefined;
+  return fullMeshTopologiesIn(file).flatMap(({ strategy, strategyName }) =>
     strategy && strategyName && !strategyName.endsWith('.LocalEpmd') ? { path: file.path, range: strategy.value.range, isListed } : [],
   );
 }
@@ -79,12 +81,12 @@ function finding(range: Range, count: number): Finding {
   const connections = ((count * (count - 1)) / 2).toLocaleString('en-US');
   return {
     range,
-    message: `Full mesh of ${count} nodes (${connections} connections): above ${limit} nodes, distribution and \`:global\` need tuning. Consider Partisan with HyParView, or smaller clusters.`,
+    message: `Full mesh of ${count} nodes (${connections} connections): above ${maxFullMeshNodes} nodes, distribution and \`:global\` need tuning. Consider Partisan with HyParView, or smaller clusters.`,
   };
 }
 
 /** Whether the topology's `connect` function avoids a full mesh: Partisan, or hidden connections. */
-function isPartial(file: FileFacts, { connect }: TopologyExpr): boolean {
+function isPartialMesh(file: FileFacts, { connect }: TopologyExpr): boolean {
   const value = connect && evaluate(file, connect.value);
   const [module, name] = value?.kind === 'tuple' ? value.items : [];
   return /partisan/.test((module && keyOf(module)) ?? '') || (name && keyOf(name)) === 'hidden_connect_node';
@@ -104,5 +106,5 @@ function largestList(file: FileFacts, topologies: readonly TopologyExpr[]): { re
   // Count each interpolated name as a distinct node.
   const count = new Set(nodes.filter((name) => !name.includes('#{'))).size + nodes.filter((name) => name.includes('#{')).length;
   const [largest] = [...lists.values()].sort((a, b) => b.nodes.length - a.nodes.length);
-  return largest && count > limit ? { range: largest.range, count } : undefined;
+  return largest && count > maxFullMeshNodes ? { range: largest.range, count } : undefined;
 }

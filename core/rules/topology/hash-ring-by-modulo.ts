@@ -2,15 +2,15 @@ import { definitionOf, dependenciesOf, sameValue } from '../../analysis/values/d
 import { comesOnlyFrom, mayComeFrom, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, groupBy } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
-import { placedIn, suggestTemplate } from '../../lint/edits/code';
+import { hasAnyEffect } from '../../libraries/functions';
+import { suggestTemplate, withEditPath } from '../../lint/edits/code';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { launchesIn } from '../../project/formation/formation';
 import type { ProjectFacts } from '../../project/project';
 import { rendezvousEdits } from './edits/rendezvous';
 
-const picks = ['Enum.at/2', 'Enum.at/3', 'Enum.fetch/2', 'Enum.fetch!/2', 'Kernel.elem/2', ':lists.nth/2', ':erlang.element/2'];
-const hashes = [
+const indexingFunctions = ['Enum.at/2', 'Enum.at/3', 'Enum.fetch/2', 'Enum.fetch!/2', 'Kernel.elem/2', ':lists.nth/2', ':erlang.element/2'];
+const hashFunctions = [
   ':erlang.phash2',
   ':erlang.phash',
   ':erlang.crc32',
@@ -28,7 +28,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
-  triggers: { calls: hashes, pattern: /\bNode\b|nodes\b/ },
+  triggers: { calls: hashFunctions, pattern: /\bNode\b|nodes\b/ },
 
   *check(file, { project }) {
     for (const { call, list, modulus, lacksSelf } of picksIn(file)) {
@@ -49,14 +49,16 @@ export default {
 
 /** The places that choose a node by hash modulo the number of nodes. */
 function picksIn(file: FileFacts) {
-  return callsTo(file, picks).flatMap((call) => {
+  return callsTo(file, indexingFunctions).flatMap((call) => {
     // Erlang's functions take the index first.
     const [first, second] = call.args as [Expr, Expr];
     const [list, index] = call.module?.startsWith(':') ? [second, first] : [first, second];
-    const visible = originsOf(file, list).flatMap((origin) => (origin.kind === 'nodes' && doesAny(origin.at, 'lists nodes') ? origin : []));
+    const visible = originsOf(file, list).flatMap((origin) =>
+      origin.kind === 'nodes' && hasAnyEffect(origin.at, 'lists nodes') ? origin : [],
+    );
     const areNodes = visible.length > 0 || (list.kind === 'variable' && /(?:^|_)nodes$/.test(list.name));
     const modulus = areNodes && modulusOf(file, index);
-    if (!modulus || !countsSame(file, modulus.size, list) || isSpread(file, modulus.key)) return [];
+    if (!modulus || !isLengthOf(file, modulus.size, list) || isLoadBalancingKey(file, modulus.key)) return [];
     return { call, list, modulus, lacksSelf: visible.length > 0 && !visible.some(({ self, part }) => self || part) };
   });
 }
@@ -74,7 +76,7 @@ function rendezvousSuggestions(file: FileFacts, project: ProjectFacts | undefine
   if (places.some(({ edits }) => edits.length === 0)) return [];
   return suggestTemplate(
     { title: 'Use rendezvous hashing', caveat: 'Keys move once: deploy to all nodes together.' },
-    ...places.flatMap(({ path, edits }) => edits.map((edit) => placedIn(file, path, edit))),
+    ...places.flatMap(({ path, edits }) => edits.map((edit) => withEditPath(file, path, edit))),
   );
 }
 
@@ -104,27 +106,27 @@ function modulusOf(file: FileFacts, index: Expr): Modulus | undefined {
   if (!key || !size) return undefined;
   if (name === ':erlang.phash2' || name === ':erlang.phash') return { key, size, at };
   if (name !== 'Kernel.rem' && name !== 'Integer.mod') return undefined;
-  const hash = [...dependenciesOf(file, key)].find((e): e is Call => e.kind === 'call' && hashes.includes(`${e.module}.${e.name}`));
+  const hash = [...dependenciesOf(file, key)].find((e): e is Call => e.kind === 'call' && hashFunctions.includes(`${e.module}.${e.name}`));
   return hash && { key: hash.args[hash.module === ':crypto' ? 1 : 0] ?? key, size, at };
 }
 
 /** Whether `size` is the number of the elements of `list`. */
-function countsSame(file: FileFacts, size: Expr, list: Expr): boolean {
+function isLengthOf(file: FileFacts, size: Expr, list: Expr): boolean {
   const count = definitionOf(file, size);
   const isCount = count.kind === 'call' && /^(?:length|count|tuple_size)$/.test(count.name);
   const counted = isCount ? count.args[0] : undefined;
-  return counted !== undefined && sameValue(file, unordered(file, counted), unordered(file, list));
+  return counted !== undefined && sameValue(file, unwrapReordering(file, counted), unwrapReordering(file, list));
 }
 
-const reordering = /^(?:sort|sort_by|uniq|reverse|to_list|to_tuple|usort|list_to_tuple)$/;
+const reorderingCallPattern = /^(?:sort|sort_by|uniq|reverse|to_list|to_tuple|usort|list_to_tuple)$/;
 
-function unordered(file: FileFacts, e: Expr): Expr {
+function unwrapReordering(file: FileFacts, e: Expr): Expr {
   const at = definitionOf(file, e);
-  const inside = at.kind === 'call' && reordering.test(at.name) ? (at as Call).args[0] : undefined;
-  return inside ? unordered(file, inside) : at;
+  const inside = at.kind === 'call' && reorderingCallPattern.test(at.name) ? (at as Call).args[0] : undefined;
+  return inside ? unwrapReordering(file, inside) : at;
 }
 
 /** Whether the key is a pid, node, reference or time. Such a key only balances load, and needs no stable owner. */
-function isSpread(file: FileFacts, key: Expr): boolean {
+function isLoadBalancingKey(file: FileFacts, key: Expr): boolean {
   return mayComeFrom(file, key, 'self', 'this-node', 'reference', 'clock');
 }

@@ -3,11 +3,11 @@ import { onlyCallOf } from '../../analysis/values/data-flow';
 import { statementOf } from '../../analysis/values/result-branches';
 import { enclosing, type FileFacts, functionClauseOf, moduleOf, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
-import { functionsThat } from '../../libraries/functions';
+import { functionsWithEffect } from '../../libraries/functions';
 import { replace } from '../../lint/edits/basic';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
-import { isEmptyRing, mentionsThisNode, othersIn, type RingFilling, ringFillingsOf } from './analysis/hash-rings';
+import { isEmptyRing, mentionsThisNode, otherNodesCallBehind, type RingInsertion, ringInsertionsIn } from './analysis/hash-rings';
 
 export default {
   id: 'hash-ring-forgets-self',
@@ -16,12 +16,12 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   fixable: 'unsafe',
-  triggers: { calls: functionsThat('lists nodes'), pattern: /Ring|:hash_ring/ },
+  triggers: { calls: functionsWithEffect('lists nodes'), pattern: /Ring|:hash_ring/ },
 
   *check(file) {
     const reported = new Set<Call>();
-    for (const filling of ringFillingsOf(file)) {
-      const others = othersIn(file, filling.nodes);
+    for (const filling of ringInsertionsIn(file)) {
+      const others = otherNodesCallBehind(file, filling.nodes);
       if (!others || reported.has(others) || !lacksSelf(file, filling)) continue;
       reported.add(others);
       yield {
@@ -37,7 +37,7 @@ export default {
   },
 } satisfies Rule;
 
-function lacksSelf(file: FileFacts, { call, ring }: RingFilling): boolean {
+function lacksSelf(file: FileFacts, { call, ring }: RingInsertion): boolean {
   return (ring === undefined || isEmptyRing(file, ring)) && !mentionsThisNode(file, moduleOf(file, call));
 }
 

@@ -1,4 +1,4 @@
-import { isBeside } from '../../analysis/sources/file-role';
+import { isTestOrScript } from '../../analysis/sources/file-role';
 import { branchesAround } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf as knownText, lookUp, type Value } from '../../analysis/values/evaluation/value';
@@ -9,7 +9,7 @@ import { suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
-import { isUnread, startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
+import { isTopologyUnused, startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { addInterval, reconnectTitle, replacedInfinity } from './edits/reconnect';
 
 export default {
@@ -22,9 +22,11 @@ export default {
   triggers: { words: ['Epmd', 'ErlangHosts'] },
 
   *check(file, context) {
-    const topologies = topologiesIn(file).filter((topology) => isInProduction(topology) && !isUnread(file, topology, context.project));
+    const topologies = topologiesIn(file).filter(
+      (topology) => isInProduction(topology) && !isTopologyUnused(file, topology, context.project),
+    );
     const once = topologies.filter((topology) => connectsOnce(file, topology));
-    if (once.length === 0 || (context.project && startsNoTopology(context.project)) || reconnectsOtherwise(file, context)) return;
+    if (once.length === 0 || (context.project && startsNoTopology(context.project)) || connectsNodesManually(file, context)) return;
     const others = topologies.filter((other) => other.strategy && !connectsOnce(file, other));
     const branchesOf = ({ options }: TopologyExpr) =>
       [functionClauseOf(file, options) ?? [], [...branchesAround(file, options)].map(({ within }) => within)].flat();
@@ -36,7 +38,7 @@ export default {
       const elsewhere = context.project && reconnectsElsewhere(context.project, file);
       if (isCovered || elsewhere) continue;
       // If another strategy can be selected, this one is usually for development.
-      yield { ...neverAgain(file, topology, context), ...(others.length > 0 && { severity: 'info' as const }) };
+      yield { ...noReconnectFinding(file, topology, context), ...(others.length > 0 && { severity: 'info' as const }) };
     }
   },
 } satisfies Rule;
@@ -48,11 +50,11 @@ function connectsOnce(file: FileFacts, topology: TopologyExpr): boolean {
   const endless = timeout === undefined || (timeout.kind === 'atom' && timeout.value === 'infinity');
   if (topology.strategyName !== 'Cluster.Strategy.Epmd') return endless && topology.strategyName === 'Cluster.Strategy.ErlangHosts';
   const hosts = lookUp(config, 'hosts');
-  return endless && hosts !== undefined && !areLocal(hosts);
+  return endless && hosts !== undefined && !areOnOneMachine(hosts);
 }
 
 /** Whether all hosts are on one machine, where no network partition can occur. */
-function areLocal(hosts: Value): boolean {
+function areOnOneMachine(hosts: Value): boolean {
   if (hosts.kind !== 'list' || hosts.open) return false;
   const machines = hosts.items.map((item) => knownText(item)?.split('@')[1] ?? '');
   const isShared = (machine: string): boolean => machines.length > 1 && machine !== '' && machine === machines[0];
@@ -61,13 +63,13 @@ function areLocal(hosts: Value): boolean {
 
 const connects = ['Node.connect', ':net_kernel.connect_node'];
 
-function reconnectsOtherwise(file: FileFacts, { project }: Context): boolean {
+function connectsNodesManually(file: FileFacts, { project }: Context): boolean {
   return (project?.code.gather([/\bNode\b|:net_kernel/, 'connect'], connectsIn) ?? connectsIn(file)).length > 0;
 }
 
 /** Returns the connect functions that the file uses. Ignores Mix tasks and scripts, which connect only their own node. */
 const connectsIn = (file: FileFacts) =>
-  isBeside(file.path) ? [] : connects.filter((name) => file.calls.has(name) || file.captures.has(name));
+  isTestOrScript(file.path) ? [] : connects.filter((name) => file.calls.has(name) || file.captures.has(name));
 
 function reconnectsElsewhere(project: ProjectFacts, file: FileFacts): boolean {
   return project.topologies.some(
@@ -75,7 +77,7 @@ function reconnectsElsewhere(project: ProjectFacts, file: FileFacts): boolean {
   );
 }
 
-function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Context): Finding {
+function noReconnectFinding(file: FileFacts, topology: TopologyExpr, { project }: Context): Finding {
   const strategy = topology.strategy as Pair;
   const version = topology.strategyName === 'Cluster.Strategy.Epmd' ? versionOf(project, 'libcluster') : '3.3.3';
   const readsTimeout = version !== undefined && compareVersions(version, '3.3.3') >= 0;

@@ -31,12 +31,12 @@ export default {
 const isPruning = (topology: TopologyExpr): boolean =>
   !topology.disconnect && isInProduction(topology) && pruning.test(topology.strategyName ?? '');
 
-const single = declaredKinds
+const singletonKinds = declaredKinds
   .filter(({ consistency }) => consistency === 'one-per-side')
   .map((kind) => ({ ...kind, found: kind.found?.filter((by) => by.child ?? by.registry) ?? [] }));
 
 /** Returns a place where the project starts or registers a cluster singleton. */
 function singletonOf(project: ProjectFacts): Place | undefined {
-  const [part] = single.flatMap((kind) => findParts(kind, { project }));
+  const [part] = singletonKinds.flatMap((kind) => findParts(kind, { project }));
   return part && { path: part.path, range: part.range };
 }

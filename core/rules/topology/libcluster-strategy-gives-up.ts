@@ -1,18 +1,18 @@
-import { runnersOf } from '../../analysis/calls/call-graph';
-import { calleeOf, described, perFunction } from '../../analysis/summaries/descriptions';
+import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
+import { calleeOf, lookUpDescription, perFunction } from '../../analysis/summaries/descriptions';
 import { collectionOf } from '../../analysis/values/bindings';
 import { branchesAround, calledFunction, definitionsOf, inputsOf, reachedFrom, resultsOfFunction } from '../../analysis/values/data-flow';
-import { timers } from '../../analysis/values/known-functions';
+import { timerFunctions } from '../../analysis/values/known-functions';
 import { type Origin, originsOf } from '../../analysis/values/origins';
-import { listGivenTo, takesError } from '../../analysis/values/result-branches';
+import { isErrorPattern, listGivenTo } from '../../analysis/values/result-branches';
 import { atomsIn, exprsIn, type FileFacts, type ModuleDef, moduleOf, ownCallsTo, parentOf } from '../../elixir/facts';
 import { arrowValuesOf, type Call, type Clause, calledName, conditionOf, descendants, type Expr, tagOf } from '../../elixir/ir';
-import { clients } from '../../libraries/functions';
+import { serviceClientModules } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { connectAllSuggestions, rescheduleSuggestions } from './edits/strategy';
 
-const connecting = ['Cluster.Strategy.connect_nodes/4', '?.connect_nodes/4', 'Node.connect/1', ':net_kernel.connect_node/1'];
+const connectCalls = ['Cluster.Strategy.connect_nodes/4', '?.connect_nodes/4', 'Node.connect/1', ':net_kernel.connect_node/1'];
 
 export default {
   id: 'libcluster-strategy-gives-up',
@@ -24,26 +24,26 @@ export default {
 
   *check(file, { project }) {
     for (const module of file.modules) {
-      if (!atomsIn(module, file).has('nodedown')) yield* onlyNew(file, module);
+      if (!atomsIn(module, file).has('nodedown')) yield* checkConnectsOnlyNewNodes(file, module);
       if (!isStrategy(file, module)) continue;
-      yield* dying(file, module, project);
-      yield* lookingOnce(file, module);
+      yield* checkUnhandledDiscoveryErrors(file, module, project);
+      yield* checkPollStopsOnFailure(file, module);
     }
   },
 } satisfies Rule;
 
 function isStrategy(file: FileFacts, module: ModuleDef): boolean {
   if (module.uses.some((use) => use.module === 'Cluster.Strategy') || module.behaviours.includes('Cluster.Strategy')) return true;
-  return ownCallsTo(file, connecting.slice(0, 2), module).length > 0;
+  return ownCallsTo(file, connectCalls.slice(0, 2), module).length > 0;
 }
 
 // --- strategies that connect only to newly discovered nodes
 
-function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
+function* checkConnectsOnlyNewNodes(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   const message =
     'No reconnect: only newly discovered nodes are connected, so a known node stays disconnected after a netsplit. Connect to all discovered nodes on each poll.';
-  const captures = exprsIn(file, module).filter((e) => e.kind === 'capture' && connecting.includes(`${calledName(e)}/1`));
-  for (const use of [...ownCallsTo(file, connecting, module), ...captures]) {
+  const captures = exprsIn(file, module).filter((e) => e.kind === 'capture' && connectCalls.includes(`${calledName(e)}/1`));
+  for (const use of [...ownCallsTo(file, connectCalls, module), ...captures]) {
     const nodes = use.kind === 'call' ? (collectionOf(file, use.args.at(-1)) ?? use.args.at(-1)) : listGivenTo(file, use);
     if (!nodes || moduleOf(file, use) !== module || !isNewOnly(file, nodes)) continue;
     yield { range: use.kind === 'call' ? use.callee : use.range, message, suggestions: () => connectAllSuggestions(file, nodes) };
@@ -52,8 +52,8 @@ function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
 
 /** Whether `nodes` is the discovered nodes minus those that the process remembers. */
 function isNewOnly(file: FileFacts, nodes: Expr): boolean {
-  const parts = [...reachedFrom([nodes], (at) => (at.kind === 'call' ? handedOn(at) : inputsOf(file, at)))];
-  const known = parts.flatMap((at) => subtracted(at) ?? []).flatMap((at) => originsOf(file, at));
+  const parts = [...reachedFrom([nodes], (at) => (at.kind === 'call' ? sourceCollectionsOf(at) : inputsOf(file, at)))];
+  const known = parts.flatMap((at) => subtrahendOf(at) ?? []).flatMap((at) => originsOf(file, at));
   // A list that also depends on the currently connected nodes can include lost ones.
   const asks = parts.some(
     (at) => at.kind === 'call' && /^(?:Node\.list|:erlang\.nodes|:net_kernel\.\w+|Kernel\.apply)$/.test(calledName(at)),
@@ -66,23 +66,23 @@ const isRemembered = (origin: Origin): boolean =>
   origin.kind === 'field' || (origin.kind === 'parameter' && (origin.path.length > 0 || origin.clause.def.callback !== undefined));
 
 /** Returns the arguments that supply the items of a collection function's result. */
-function handedOn({ module, name, args }: Call): readonly Expr[] {
+function sourceCollectionsOf({ module, name, args }: Call): readonly Expr[] {
   if (!/^(?:Enum|MapSet|List|Stream)$/.test(module ?? '')) return [];
   return name === 'union' || name === 'concat' ? args : args.slice(name === 'reduce' ? 1 : 0, name === 'reduce' ? 2 : 1);
 }
 
 /** Returns the `known` in `found -- known` or `MapSet.difference(found, known)`. */
-function subtracted(e: Expr): Expr | undefined {
+function subtrahendOf(e: Expr): Expr | undefined {
   if (e.kind === 'binary') return e.operator === '--' ? e.right : undefined;
   return e.kind === 'call' && e.module === 'MapSet' && e.name === 'difference' ? e.args[1] : undefined;
 }
 
 // --- strategies that crash when the discovery service fails
 
-function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): Iterable<Finding> {
+function* checkUnhandledDiscoveryErrors(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): Iterable<Finding> {
   for (const call of exprsIn(file, module)) {
-    if (call.kind !== 'call' || moduleOf(file, call) !== module || runnersOf(file, call).includes('rescue')) continue;
-    const isBang = clients.includes(call.module ?? '') && call.name.endsWith('!');
+    if (call.kind !== 'call' || moduleOf(file, call) !== module || enclosingRunnersOf(file, call).includes('rescue')) continue;
+    const isBang = serviceClientModules.includes(call.module ?? '') && call.name.endsWith('!');
     if (!isBang && !(isAsserted(file, call) && mayFail(file, call, project))) continue;
     yield {
       range: call.callee,
@@ -101,20 +101,23 @@ function isAsserted(file: FileFacts, call: Call): boolean {
 
 /** Whether the call goes to an external service, or to a function that can return `{:error, …}`. */
 function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
-  return clients.includes(call.module ?? '') || described(file, project?.code, calleeOf(call), failingIn) === true;
+  return (
+    serviceClientModules.includes(call.module ?? '') ||
+    lookUpDescription(file, project?.code, calleeOf(call), returnsErrorByFunction) === true
+  );
 }
 
-const failingIn = (file: FileFacts) => perFunction(file, (def) => resultsOfFunction(def).some(takesError));
+const returnsErrorByFunction = (file: FileFacts) => perFunction(file, (def) => resultsOfFunction(def).some(isErrorPattern));
 
 // --- strategies that poll again only after a success
 
-function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
+function* checkPollStopsOnFailure(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   const seen = new Set<Expr>();
   for (const call of exprsIn(file, module)) {
-    if (call.kind !== 'call' || moduleOf(file, call) !== module || !plansLook(file, call)) continue;
+    if (call.kind !== 'call' || moduleOf(file, call) !== module || !schedulesPoll(file, call)) continue;
     for (const { branch, within } of branchesAround(file, call)) {
       const failed = failedBranch(branch, within);
-      if (!failed || [...descendants(failed.body)].some((e) => goesOn(file, e))) continue;
+      if (!failed || [...descendants(failed.body)].some((e) => mayResumePolling(file, e))) continue;
       const at = branch.kind === 'with' ? arrowValuesOf(branch)[0] : conditionOf(branch);
       if (!at || seen.has(at)) continue;
       seen.add(at);
@@ -130,19 +133,19 @@ function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   }
 }
 
-const isPlanning = (e: Expr): boolean => e.kind === 'call' && timers.includes(calledName(e));
+const isTimerCall = (e: Expr): boolean => e.kind === 'call' && timerFunctions.includes(calledName(e));
 
 /** Whether the call starts a timer, directly or through a local wrapper. */
-const plansLook = (file: FileFacts, call: Call): boolean => isPlanning(call) || definitionsOf(file, call).some(isPlanning);
+const schedulesPoll = (file: FileFacts, call: Call): boolean => isTimerCall(call) || definitionsOf(file, call).some(isTimerCall);
 
 /** Returns the error clause of the `case` or `with` whose success branch is `within`. */
 function failedBranch(branch: Expr, within: Expr): Clause | undefined {
   const others = branch.kind === 'case' ? branch.clauses : branch.kind === 'with' && within === branch.body ? branch.otherwise : [];
-  return others.find((other) => other !== within && other.patterns.some(takesError));
+  return others.find((other) => other !== within && other.patterns.some(isErrorPattern));
 }
 
 /** Whether `e` may lead to another poll or a restart: a message, a timeout, `{:continue, …}`, a stop or crash, or a local call. */
-function goesOn(file: FileFacts, e: Expr): boolean {
+function mayResumePolling(file: FileFacts, e: Expr): boolean {
   if (e.kind === 'atom') return e.value === 'stop';
   if (e.kind === 'tuple') return e.items.length === 3 && tagOf(e) === 'noreply';
   if (e.kind !== 'call') return false;

@@ -1,7 +1,7 @@
-import { makeupOf } from '../../analysis/calls/value-composition';
+import { compositionOf } from '../../analysis/calls/value-composition';
 import { roleOf } from '../../analysis/sources/file-role';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import { branchesAround, ingredientsOf, precedes } from '../../analysis/values/data-flow';
+import { branchesAround, dependenciesInFileOf, precedes } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, enclosing, exprsAt, exprsIn, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import { type Call, conditionOf, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
@@ -29,8 +29,8 @@ export default {
   *check(file, { project }) {
     const findings =
       roleOf(file.path) === 'setting'
-        ? inConfiguration(file)
-        : firstSupervisorCalls(file).flatMap((call) => inChildren(file, project, call));
+        ? checkConfigReads(file)
+        : firstSupervisorCalls(file).flatMap((call) => checkChildSpecs(file, project, call));
     if (findings.length > 0 && !(project && waitsForNodes(project))) yield* findings;
   },
 } satisfies Rule;
@@ -39,7 +39,7 @@ export default {
 const waitsForNodes = ({ code, release }: ProjectFacts): boolean =>
   code.mentions('sync_nodes_') || release.some(({ name, value }) => `${name} ${value}`.includes('sync_nodes_'));
 
-function inConfiguration(file: FileFacts): readonly Finding[] {
+function checkConfigReads(file: FileFacts): readonly Finding[] {
   const reads = callsTo(file, nodeListFunctions).filter(({ args }) => args.length === 0);
   if (reads.length === 0 || callsTo(file, ['Node.connect', 'Node.ping']).length > 0) return [];
   return reads
@@ -63,13 +63,13 @@ const childModulesIn = onceFor(
     new Map(childrenIn(file).flatMap(({ module, range }) => exprsAt(file, range).map((spec) => [spec, module] as const))),
 );
 
-function inChildren(file: FileFacts, project: ProjectFacts | undefined, call: Call): readonly Finding[] {
+function checkChildSpecs(file: FileFacts, project: ProjectFacts | undefined, call: Call): readonly Finding[] {
   const code = codeAround(file, project);
   const own = functionClauseOf(file, call);
-  const parts = new Set(call.args.slice(0, 1).flatMap((list) => ingredientsOf(file, list)));
+  const parts = new Set(call.args.slice(0, 1).flatMap((list) => dependenciesInFileOf(file, list)));
   const reads = [...parts].flatMap((spec) => {
     const child = childModulesIn(file).get(spec);
-    const read = child && (nodeListReadFor(code, file, spec) ?? deciding(code, file, spec) ?? lazyRead(file, child, spec));
+    const read = child && (nodeListReadFor(code, file, spec) ?? nodeListInStartCondition(code, file, spec) ?? lazyRead(file, child, spec));
     return child && read ? { child, spec, read } : [];
   });
   if (reads.length === 0) return [];
@@ -87,16 +87,16 @@ function inChildren(file: FileFacts, project: ProjectFacts | undefined, call: Ca
   return reads.flatMap(({ child, spec, read }): readonly Finding[] => {
     if (read.kind === 'call' && (mayConnect(code, file, read) || (functionClauseOf(file, read) !== own && connectsBefore(read)))) return [];
     const isListedFirst = precedesDiscoveryIn(code, order, child) ?? (discovery ? undefined : true);
-    if (read.kind === 'tuple' ? !isListedFirst : followsNodes(code, file, child, spec)) return [];
+    if (read.kind === 'tuple' ? !isListedFirst : isUpdatedOnNodeEvents(code, file, child, spec)) return [];
     const isArgument = read.kind === 'call' && nodeListReadFor(code, file, spec) === read;
     const outcome =
       isArgument || read.kind === 'tuple' ? 'every node starts this child without its peers' : 'every node decides as if it were alone';
-    const remedy = read.kind === 'tuple' ? 'Start this child after discovery.' : 'Read it after discovery has started.';
+    const advice = read.kind === 'tuple' ? 'Start this child after discovery.' : 'Read it after discovery has started.';
     return [
       {
         range: read.range,
         about: `${read.range.start}`,
-        message: `Node list read before discovery starts: it is always empty, so ${outcome}. ${remedy}`,
+        message: `Node list read before discovery starts: it is always empty, so ${outcome}. ${advice}`,
         ...(discovery && { related: [{ message: 'Discovery starts here, after the list is read.', range: discovery.range }] }),
       },
     ];
@@ -104,7 +104,7 @@ function inChildren(file: FileFacts, project: ProjectFacts | undefined, call: Ca
 }
 
 /** Finds a node list read in a condition that decides whether the child is started. */
-function deciding(code: Code, file: FileFacts, spec: Expr): Call | undefined {
+function nodeListInStartCondition(code: Code, file: FileFacts, spec: Expr): Call | undefined {
   const tested = [...branchesAround(file, spec)].flatMap(({ branch }) => conditionOf(branch) ?? []);
   return tested.map((value) => nodeListReadFor(code, file, value)).find(Boolean);
 }
@@ -117,14 +117,14 @@ function lazyRead(file: FileFacts, child: string, spec: Expr): Expr | undefined 
 }
 
 /** Whether the list is only an initial value: the child tracks the nodes itself, or a process that monitors nodes updates it. */
-function followsNodes(code: Code, file: FileFacts, child: string, spec: Expr): boolean {
+function isUpdatedOnNodeEvents(code: Code, file: FileFacts, child: string, spec: Expr): boolean {
   const parts = [...descendants(spec)];
   if (parts.some((e) => isAtom(keywordValue(e, 'monitor_nodes'), 'true'))) return true;
   const watches = ({ calls }: { readonly calls: string }): boolean => calls === ':net_kernel.monitor_nodes';
   if (code.functionsOf(child).some(({ steps }) => steps.some((step) => watches(step) || nodeListFunctions.includes(step.calls))))
     return true;
   const given = parts.flatMap((e) => keywordValue(e, 'name') ?? []);
-  const names = [child, ...makeupOf(file, given).modules];
+  const names = [child, ...compositionOf(file, given).modules];
   const library = code.moduleNamed(child) ? undefined : `${child.split('.')[0]}.`;
   const isAbout = (name: string): boolean =>
     names.includes(name) || (library !== undefined && name.startsWith(library) && !code.moduleNamed(name));

@@ -1,6 +1,6 @@
 /** The recipes of the option `batches`. */
 
-import { inPostgres, type Recipe, type Recipes } from '../recipe';
+import { postgresRecipe, type Recipe, type Recipes } from '../recipe';
 import latest from './latest.ex';
 import latestMigration from './migration.exs';
 import online from './online.ex';
@@ -14,8 +14,8 @@ import sumsMigration from './sums_migration.exs';
 import writer from './writer.ex';
 
 /** Builds a recipe for an in-memory buffer, plus the module that flushes it to Postgres. */
-function buffered(template: string, migration: string, what: string): Recipe {
-  const { pieces, needs } = inPostgres(template, migration, what);
+function bufferRecipe(template: string, migration: string, what: string): Recipe {
+  const { pieces, needs } = postgresRecipe(template, migration, what);
   return {
     pieces: [...pieces, ['lib/my_app/thing/writer.ex', writer, 'Retries failed writes, and isolates a bad row.']],
     children: ['MyApp.Thing'],
@@ -24,9 +24,9 @@ function buffered(template: string, migration: string, what: string): Recipe {
 }
 
 export const recipes: Recipes = {
-  presence: { ...inPostgres(online, onlineMigration, 'Writes joins and leaves every second.'), children: ['MyApp.Thing'] },
-  counter: buffered(sums, sumsMigration, 'Counts in memory, and flushes every five seconds.'),
-  'rate-limit': buffered(quota, quotaMigration, 'Checks a quota in memory, and flushes every five seconds.'),
-  measurements: buffered(rows, rowsMigration, 'Collects rows, and inserts them every five seconds.'),
-  other: buffered(latest, latestMigration, 'Keeps the newest values, and writes them every five seconds.'),
+  presence: { ...postgresRecipe(online, onlineMigration, 'Writes joins and leaves every second.'), children: ['MyApp.Thing'] },
+  counter: bufferRecipe(sums, sumsMigration, 'Counts in memory, and flushes every five seconds.'),
+  'rate-limit': bufferRecipe(quota, quotaMigration, 'Checks a quota in memory, and flushes every five seconds.'),
+  measurements: bufferRecipe(rows, rowsMigration, 'Collects rows, and inserts them every five seconds.'),
+  other: bufferRecipe(latest, latestMigration, 'Keeps the newest values, and writes them every five seconds.'),
 };

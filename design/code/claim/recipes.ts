@@ -1,7 +1,7 @@
 /** The recipes of the option `claim`. */
 
 import { withDrill } from '../drill/recipes';
-import { inPostgres, type Recipes } from '../recipe';
+import { postgresRecipe, type Recipes } from '../recipe';
 import claimsDrill from './claims.drill.exs';
 import claims from './claims.ex';
 import claimsMigration from './migration.exs';
@@ -14,8 +14,8 @@ import slots from './slots.ex';
 import slotsMigration from './slots_migration.exs';
 
 export const recipes: Recipes = {
-  concurrency: withDrill(inPostgres(slots, slotsMigration, 'Slots that expire.'), slotsDrill),
-  queue: inPostgres(queue, queueMigration, 'Slots that are granted in order of arrival.'),
-  inventory: inPostgres(reservations, reservationsMigration, 'Reserves stock during checkout.'),
-  other: withDrill(inPostgres(claims, claimsMigration, 'Records ownership with an expiry.'), claimsDrill),
+  concurrency: withDrill(postgresRecipe(slots, slotsMigration, 'Slots that expire.'), slotsDrill),
+  queue: postgresRecipe(queue, queueMigration, 'Slots that are granted in order of arrival.'),
+  inventory: postgresRecipe(reservations, reservationsMigration, 'Reserves stock during checkout.'),
+  other: withDrill(postgresRecipe(claims, claimsMigration, 'Records ownership with an expiry.'), claimsDrill),
 };

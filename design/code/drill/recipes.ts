@@ -1,7 +1,7 @@
 /** Helpers for recipes that include a drill file. */
 
 import { drillVariable } from '../names';
-import type { Piece, Recipe } from '../recipe';
+import type { Recipe, RecipeFile } from '../recipe';
 
 export const drillPath = 'test/netsplit/thing.drill.exs';
 
@@ -13,11 +13,11 @@ export const drillNodes = 'Enum.map(String.split(nodes, ","), &String.to_atom/1)
  * those of the Mix environment during a drill.
  */
 export function withDrill(recipe: Recipe, template: string, settings?: string): Recipe {
-  const drill: Piece = [drillPath, template, 'Checks its guarantee on real nodes that are cut off and stopped.'];
+  const drill: RecipeFile = [drillPath, template, 'Checks its guarantee on real nodes that are cut off and stopped.'];
   return { ...recipe, pieces: [...recipe.pieces, ...(settings === undefined ? [] : [configFor(settings)]), drill] };
 }
 
-function configFor(settings: string): Piece {
+function configFor(settings: string): RecipeFile {
   const inDrill = `config_env() in [:dev, :test] && System.get_env("${drillVariable}")`;
   const condition = `${settings.includes(drillNodes) ? 'nodes = ' : ''}${inDrill}`;
   const text = `import Config\n\n# In the nodes of \`netsplit drill\`, and never in production.\nif ${condition} do\n${settings.replace(/^(?=.)/gm, '  ')}\nend\n`;

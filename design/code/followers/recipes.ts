@@ -1,13 +1,13 @@
 /** The recipes of the option `followers`. */
 
-import { onRaft } from '../ra/recipes';
+import { raftRecipe } from '../ra/recipes';
 import type { Recipes } from '../recipe';
 import drill from './store.drill.exs';
 import followed from './store.ex';
 
 export const recipes: Recipes = {
   other: {
-    ...onRaft(followed, drill, 'Three nodes write, all read.'),
+    ...raftRecipe(followed, drill, 'Three nodes write, all read.'),
     members: (nodes) => Math.min(3, nodes),
     children: ['MyApp.Thing.Raft', 'MyApp.Thing'],
   },

@@ -1,12 +1,12 @@
 /** The recipes of the option `fun-with-flags`. */
 
-import { signsOf } from '../in-use';
-import type { Piece, Recipe, Recipes, Target } from '../recipe';
+import { findLibraryUsage } from '../in-use';
+import type { InstallTarget, Recipe, RecipeFile, Recipes } from '../recipe';
 import flags from './config.exs';
 import expiringFlags from './expiring.exs';
 import flagsMigration from './migration.exs';
 
-const inRedis = `import Config
+const redisConfig = `import Config
 
 # Feature flags in Redis, which also tells every node of a change.
 config :fun_with_flags, :redis, System.get_env("REDIS_URL", "redis://localhost:6379")
@@ -15,7 +15,7 @@ config :fun_with_flags, :redis, System.get_env("REDIS_URL", "redis://localhost:6
 config :fun_with_flags, :cache, enabled: true, ttl: 300
 `;
 
-const testing: Piece = [
+const testConfig: RecipeFile = [
   'config/test.exs',
   `import Config
 
@@ -26,8 +26,8 @@ config :fun_with_flags, :cache, enabled: false
 ];
 
 /** Skips the setup if the project already uses FunWithFlags. The library works without configuration, so a dependency counts as use. */
-function unlessInUse(recipe: Recipe, target: Target): Recipe {
-  const { listed, configured, migrations, hasOwnMigration } = signsOf('fun_with_flags', flagsMigration, target);
+function skipSetupIfInUse(recipe: Recipe, target: InstallTarget): Recipe {
+  const { listed, configured, migrations, hasOwnMigration } = findLibraryUsage('fun_with_flags', flagsMigration, target);
   // Ignore config that this recipe wrote: an earlier run may have created a config file without editing the existing files.
   const isOwn = (path: string) =>
     recipe.pieces.some(([, template]) => target.draft.read(path)?.includes(target.write(template.replace('import Config', '')).trim()));
@@ -42,25 +42,25 @@ function unlessInUse(recipe: Recipe, target: Target): Recipe {
   return { pieces: [], needs: ['fun_with_flags'], notes };
 }
 
-function withFlags(config: string): Recipe {
+function databaseFlagsRecipe(config: string): Recipe {
   return {
     pieces: [
       ['config/config.exs', config, 'The flags in the database, with a copy on each node.'],
       ['priv/repo/migrations/create_feature_flags.exs', flagsMigration, 'The table of FunWithFlags.'],
-      testing,
+      testConfig,
     ],
     needs: ['fun_with_flags'],
     databases: ['PostgreSQL', 'MySQL', 'SQLite'],
-    adapt: unlessInUse,
+    adapt: skipSetupIfInUse,
   };
 }
 
 export const recipes: Recipes = {
   'no-database': {
-    pieces: [['config/runtime.exs', inRedis, 'The flags in Redis, with a copy on each node.']],
+    pieces: [['config/runtime.exs', redisConfig, 'The flags in Redis, with a copy on each node.']],
     needs: ['fun_with_flags', 'redix'],
-    adapt: unlessInUse,
+    adapt: skipSetupIfInUse,
   },
-  'no-cluster': withFlags(expiringFlags),
-  other: withFlags(flags),
+  'no-cluster': databaseFlagsRecipe(expiringFlags),
+  other: databaseFlagsRecipe(flags),
 };

@@ -2,7 +2,7 @@
 
 import entityDrill from '../drill/entity.drill.exs';
 import { withDrill } from '../drill/recipes';
-import { main, processes, type Recipe, type Recipes } from '../recipe';
+import { mainModulePath, type Recipe, type Recipes, registryAndSupervisor } from '../recipe';
 import cache from './cache.ex';
 import ringEntity from './entity.ex';
 import keeper from './keeper.ex';
@@ -12,17 +12,17 @@ import owner from './owner.ex';
 import ringDrill from './ring.drill.exs';
 import ring from './ring.ex';
 
-const onRing: Recipe = {
+const ringRecipe: Recipe = {
   pieces: [
-    [main, ringEntity, 'One process for each id, on the node that the id hashes to.'],
+    [mainModulePath, ringEntity, 'One process for each id, on the node that the id hashes to.'],
     ['lib/my_app/thing/ring.ex', ring, 'The nodes that are ready.'],
   ],
-  children: [...processes, 'MyApp.Thing.Ring'],
+  children: [...registryAndSupervisor, 'MyApp.Thing.Ring'],
   needs: [],
 };
 
 /** Adds a keeper, which starts the recipe's processes even if nobody calls them. */
-export function kept({ pieces, children = [], notes = [], ...rest }: Recipe): Recipe {
+export function withKeeper({ pieces, children = [], notes = [], ...rest }: Recipe): Recipe {
   return {
     pieces: [...pieces, ['lib/my_app/thing/keeper.ex', keeper, 'Starts missing processes.']],
     children: [...children, '{MyApp.Thing.Keeper, fn -> [] end}'],
@@ -35,17 +35,21 @@ export function kept({ pieces, children = [], notes = [], ...rest }: Recipe): Re
 }
 
 /** A module whose functions run in a short-lived process for each key. */
-function atOwner(template: string, what: string): Recipe {
+function keyOwnerRecipe(template: string, what: string): Recipe {
   return {
-    ...onRing,
-    pieces: [[main, template, what], ['lib/my_app/thing/owner.ex', owner, 'The process of each key.'], ...onRing.pieces.slice(1)],
+    ...ringRecipe,
+    pieces: [
+      [mainModulePath, template, what],
+      ['lib/my_app/thing/owner.ex', owner, 'The process of each key.'],
+      ...ringRecipe.pieces.slice(1),
+    ],
   };
 }
 
 export const recipes: Recipes = {
-  cache: withDrill(atOwner(cache, 'One copy of each key, on the node that owns it.'), ringDrill),
-  lock: withDrill(atOwner(lock, 'Runs the work for each key in turn, on the node that owns it.'), ringDrill),
-  'rate-limit': withDrill(atOwner(limiter, 'Counts each client on the node that owns it.'), ringDrill),
-  always: withDrill(kept(onRing), entityDrill),
-  other: withDrill(onRing, entityDrill),
+  cache: withDrill(keyOwnerRecipe(cache, 'One copy of each key, on the node that owns it.'), ringDrill),
+  lock: withDrill(keyOwnerRecipe(lock, 'Runs the work for each key in turn, on the node that owns it.'), ringDrill),
+  'rate-limit': withDrill(keyOwnerRecipe(limiter, 'Counts each client on the node that owns it.'), ringDrill),
+  always: withDrill(withKeeper(ringRecipe), entityDrill),
+  other: withDrill(ringRecipe, entityDrill),
 };

@@ -1,17 +1,17 @@
 /** The recipes of the option `horde`. */
 
 import { withDrill } from '../drill/recipes';
-import { main, type Recipe, type Recipes } from '../recipe';
+import { mainModulePath, type Recipe, type Recipes } from '../recipe';
 import horde from './cluster.ex';
 import keeperDrill from './keeper.drill.exs';
 import keeper from './keeper.ex';
 import workerDrill from './worker.drill.exs';
 import hordeWorker from './worker.ex';
 
-const once: Recipe = {
+const singletonRecipe: Recipe = {
   pieces: [
     ['lib/my_app/thing/worker.ex', hordeWorker, 'A process that runs once.'],
-    [main, horde, 'The cluster-wide registry and supervisor.'],
+    [mainModulePath, horde, 'The cluster-wide registry and supervisor.'],
     ['lib/my_app/thing/keeper.ex', keeper, 'Starts the worker when no node runs it.'],
   ],
   children: ['MyApp.Thing', 'MyApp.Thing.Keeper'],
@@ -20,12 +20,12 @@ const once: Recipe = {
 };
 
 export const recipes: Recipes = {
-  job: withDrill(once, keeperDrill),
-  leader: withDrill(once, keeperDrill),
+  job: withDrill(singletonRecipe, keeperDrill),
+  leader: withDrill(singletonRecipe, keeperDrill),
   other: withDrill(
     {
       pieces: [
-        [main, horde, 'The cluster-wide registry and supervisor.'],
+        [mainModulePath, horde, 'The cluster-wide registry and supervisor.'],
         ['lib/my_app/thing/worker.ex', hordeWorker, 'A process that runs once.'],
       ],
       children: ['MyApp.Thing'],

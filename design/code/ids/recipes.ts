@@ -1,16 +1,16 @@
 /** The recipes of the option `ids`. */
 
-import { main, one, type Recipes } from '../recipe';
+import { mainModulePath, moduleRecipe, type Recipes } from '../recipe';
 import config from './config.exs';
 import schema from './schema.ex';
 import snowflake from './snowflake.ex';
 import uuid from './uuid.ex';
 
 export const recipes: Recipes = {
-  'no-database': { ...one(uuid, 'Generates UUIDs that sort by time.'), applications: ['crypto'] },
+  'no-database': { ...moduleRecipe(uuid, 'Generates UUIDs that sort by time.'), applications: ['crypto'] },
   snowflake: {
     pieces: [
-      [main, snowflake, 'Generates 64-bit ids that sort by time.'],
+      [mainModulePath, snowflake, 'Generates 64-bit ids that sort by time.'],
       ['config/runtime.exs', config, 'The number of this node.'],
     ],
     children: ['MyApp.Thing'],

@@ -1,14 +1,14 @@
 /** The recipes of the option `khepri`. */
 
 import { withDrill } from '../drill/recipes';
-import { main, type Recipe, type Recipes } from '../recipe';
+import { mainModulePath, type Recipe, type Recipes } from '../recipe';
 import config from './config.exs';
 import drill from './settings.drill.exs';
 import settings from './settings.ex';
 
 const recipe: Recipe = {
   pieces: [
-    [main, settings, 'Values that a majority writes and each member reads from memory.'],
+    [mainModulePath, settings, 'Values that a majority writes and each member reads from memory.'],
     ['config/runtime.exs', config, 'The disk of the store.'],
   ],
   children: ['MyApp.Thing'],

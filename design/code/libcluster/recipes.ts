@@ -1,10 +1,10 @@
 /** The recipes of the option `libcluster`. */
 
-import type { Recipe, Recipes, Target } from '../recipe';
+import type { InstallTarget, Recipe, Recipes } from '../recipe';
 import libcluster from './dns_poll.exs';
 
 /** Skips the setup if the project already starts `Cluster.Supervisor` with its own topologies, as it would ignore configured ones. */
-function unlessClustered(recipe: Recipe, { starts, settings, draft }: Target): Recipe {
+function skipSetupIfClustered(recipe: Recipe, { starts, settings, draft }: InstallTarget): Recipe {
   if (starts('DNSCluster'))
     draft.notes.push('The project also starts `DNSCluster`. Use one of the two: leave the query of the other unset.');
   if (!starts('Cluster.Supervisor') || settings.find('libcluster', 'topologies').length > 0) return recipe;
@@ -22,6 +22,6 @@ export const recipes: Recipes = {
     needs: ['libcluster'],
     connectsNodes: true,
     notes: ['In production, set `CLUSTER_DNS`, `RELEASE_DISTRIBUTION=name` and `RELEASE_NODE=my_app@ADDRESS`.'],
-    adapt: unlessClustered,
+    adapt: skipSetupIfClustered,
   },
 };

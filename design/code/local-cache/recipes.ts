@@ -1,6 +1,6 @@
 /** The recipes of the option `local-cache`. */
 
-import { type Recipes, started } from '../recipe';
+import { type Recipes, supervisedRecipe } from '../recipe';
 import localCache from './cache.ex';
 
-export const recipes: Recipes = { other: started(localCache, 'A per-node cache with a TTL.', 'cachex') };
+export const recipes: Recipes = { other: supervisedRecipe(localCache, 'A per-node cache with a TTL.', 'cachex') };

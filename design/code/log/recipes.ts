@@ -1,13 +1,13 @@
 /** The recipes of the option `log`. */
 
-import { main, type Recipes } from '../recipe';
+import { mainModulePath, type Recipes } from '../recipe';
 import logConfig from './config.exs';
 import log from './events.ex';
 
 export const recipes: Recipes = {
   other: {
     pieces: [
-      [main, log, 'Produces and consumes events.'],
+      [mainModulePath, log, 'Produces and consumes events.'],
       ['config/runtime.exs', logConfig, 'The brokers.'],
     ],
     children: ['MyApp.Thing'],

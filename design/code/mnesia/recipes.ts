@@ -1,7 +1,7 @@
 /** The recipes of the option `mnesia`. */
 
 import { drillNodes, withDrill } from '../drill/recipes';
-import { main, type Recipe, type Recipes } from '../recipe';
+import { mainModulePath, type Recipe, type Recipes } from '../recipe';
 import mnesiaConfig from './config.exs';
 import mnesiaHeal from './heal.ex';
 import drill from './table.drill.exs';
@@ -13,7 +13,7 @@ config :my_app, mnesia_nodes: members`;
 
 const recipe: Recipe = {
   pieces: [
-    [main, mnesia, 'Values that only a majority may change.'],
+    [mainModulePath, mnesia, 'Values that only a majority may change.'],
     ['lib/my_app/thing/heal.ex', mnesiaHeal, 'Reloads the minority from the majority after a partition.'],
     ['config/runtime.exs', mnesiaConfig, 'The nodes and their disks.'],
   ],

@@ -1,11 +1,11 @@
 /** The instances of Oban that a project has: what they are called, and where their options are. */
 import type { Setting } from '../config-file';
 import { underscored } from '../names';
-import type { Target } from '../recipe';
-import { closing, keywordIn, masked, slice, split, statementFrom, withoutAliases } from '../source';
-import type { Reading } from '../types';
+import type { InstallTarget } from '../recipe';
+import { closingOffset, keywordIn, maskLiterals, slice, splitTopLevel, statementFrom, withoutAliases } from '../source';
+import type { MixProjectReader } from '../types';
 
-export interface Instance {
+export interface ObanInstance {
   /** The instance's name, `Oban` by default. Undefined if it is computed or its options were not found. */
   readonly name: string | undefined;
   /** Whether the name is a module with `use Oban`. */
@@ -18,53 +18,63 @@ export interface Instance {
   readonly inline: string;
 }
 
-const literal = String.raw`(?::\w+|[A-Z][\w.]*)`;
-const environment = new RegExp(String.raw`(?:_env!?\(\s*:(\w+),|:(\w+)\s*\|>\s*Application\.\w+_env!?\()\s*(${literal})`, 'g');
+const nameLiteralPattern = String.raw`(?::\w+|[A-Z][\w.]*)`;
+const envLookupPattern = new RegExp(
+  String.raw`(?:_env!?\(\s*:(\w+),|:(\w+)\s*\|>\s*Application\.\w+_env!?\()\s*(${nameLiteralPattern})`,
+  'g',
+);
 
 /**
  * Reads the files that define an Oban facade or start Oban. Searches the modules mentioned in `texts`, and the files with `oban` or `job`
  * in their names.
  */
-export async function obanFiles(app: string, texts: readonly string[], { read, list }: Omit<Reading, 'now'>): Promise<Map<string, string>> {
-  const modules = texts.flatMap((text) => codeOf(text).match(/[A-Z]\w*(?:\.[A-Z]\w*)+/g) ?? []);
+export async function obanFiles(
+  app: string,
+  texts: readonly string[],
+  { read, list }: Omit<MixProjectReader, 'now'>,
+): Promise<Map<string, string>> {
+  const modules = texts.flatMap((text) => normalizedCode(text).match(/[A-Z]\w*(?:\.[A-Z]\w*)+/g) ?? []);
   const named = (await list(`lib/${app}`)).filter((name) => /(?:oban|job).*\.ex$/.test(name)).map((name) => `lib/${app}/${name}`);
   const found = new Map<string, string>();
   for (const path of new Set([...modules.map((module) => `lib/${underscored(module)}.ex`), ...named])) {
     const text = await read(path);
-    if (text !== undefined && (facadesIn(codeOf(text)).length > 0 || startsIn(codeOf(text)).length > 0)) found.set(path, text);
+    if (text !== undefined && (facadesIn(normalizedCode(text)).length > 0 || startOptionsIn(normalizedCode(text)).length > 0))
+      found.set(path, text);
   }
   return found;
 }
 
 /** Returns the project's Oban instances: started ones first, and within each group the one with the default name first. */
-export function instancesOf(target: Target): readonly Instance[] {
+export function instancesOf(target: InstallTarget): readonly ObanInstance[] {
   const { project, app, draft, starts } = target;
-  const sources = [...project.files.keys()].filter((path) => path.endsWith('.ex')).map((path) => codeOf(draft.read(path) ?? ''));
-  const facades = sources.flatMap(facadesIn).map(({ module, options }): Instance => {
+  const sources = [...project.files.keys()].filter((path) => path.endsWith('.ex')).map((path) => normalizedCode(draft.read(path) ?? ''));
+  const facades = sources.flatMap(facadesIn).map(({ module, options }): ObanInstance => {
     const config = { app: /\botp_app:\s*:(\w+)/.exec(options)?.[1] ?? app, key: module };
-    const inline = [options, ...sources.flatMap((code) => startsIn(code, module))].join('\n');
+    const inline = [options, ...sources.flatMap((code) => startOptionsIn(code, module))].join('\n');
     return { name: module, isFacade: true, isStarted: starts(module), config, inline };
   });
-  const started = sources.flatMap((code) => startsIn(code)).map((options) => plainInstance(options, true, target));
+  const started = sources.flatMap((code) => startOptionsIn(code)).map((options) => nonFacadeInstance(options, true, target));
   const isOnlyConfigured = started.length + facades.length === 0 && settingsOf({ app, key: 'Oban' }, target).length > 0;
-  const rank = ({ isStarted, name }: Instance) => (isStarted ? 0 : 2) + (name === 'Oban' ? 0 : 1);
-  const all = isOnlyConfigured ? [plainInstance(`Application.get_env(:${app}, Oban)`, starts('Oban'), target)] : [...started, ...facades];
+  const rank = ({ isStarted, name }: ObanInstance) => (isStarted ? 0 : 2) + (name === 'Oban' ? 0 : 1);
+  const all = isOnlyConfigured
+    ? [nonFacadeInstance(`Application.get_env(:${app}, Oban)`, starts('Oban'), target)]
+    : [...started, ...facades];
   return all.sort((one, other) => rank(one) - rank(other));
 }
 
 /** Returns the settings for a config key, excluding test-only ones. */
-export function settingsOf(config: Instance['config'], { settings }: Target): readonly Setting[] {
+export function settingsOf(config: ObanInstance['config'], { settings }: InstallTarget): readonly Setting[] {
   return config ? settings.find(config.app, config.key).filter(({ inTest }) => !inTest) : [];
 }
 
-function plainInstance(inline: string, isStarted: boolean, target: Target): Instance {
-  const valuesOf = (config: Instance['config'], key: string) =>
+function nonFacadeInstance(inline: string, isStarted: boolean, target: InstallTarget): ObanInstance {
+  const valuesOf = (config: ObanInstance['config'], key: string) =>
     settingsOf(config, target).flatMap(({ path, options }) => {
-      const code = masked(target.draft.read(path) ?? '');
+      const code = maskLiterals(target.draft.read(path) ?? '');
       const value = keywordIn(code, options, key);
       return value ? [withoutAliases(slice(code, value), code)] : [];
     });
-  const read = [...inline.matchAll(environment)].map(([, app, piped, key = '']) => ({
+  const read = [...inline.matchAll(envLookupPattern)].map(([, app, piped, key = '']) => ({
     app: app ?? piped ?? '',
     key: key.replace(':', ''),
   }));
@@ -76,18 +86,18 @@ function plainInstance(inline: string, isStarted: boolean, target: Target): Inst
   const names = new Set(given.length > 0 ? given : valuesOf(config, 'name'));
   const isVisible = isWrittenOut || settingsOf(config, target).some(({ options }) => options.length > 0);
   const [name = isVisible ? 'Oban' : ''] = names;
-  const isKnown = names.size <= 1 && new RegExp(`^${literal}$`).test(name);
+  const isKnown = names.size <= 1 && new RegExp(`^${nameLiteralPattern}$`).test(name);
   return { name: isKnown ? name : undefined, isFacade: false, isStarted, ...(config && { config }), inline };
 }
 
-function codeOf(text: string): string {
-  return withoutAliases(masked(text));
+function normalizedCode(text: string): string {
+  return withoutAliases(maskLiterals(text));
 }
 
 function facadesIn(code: string): readonly { readonly module: string; readonly options: string }[] {
   return [...code.matchAll(/\buse[ (]+Oban\s*,/g)].flatMap(({ index, 0: head }) => {
     const enclosing = [...code.slice(0, index).matchAll(/\bdefmodule\s+([\w.]+)\s+do\b/g)].filter(
-      (one) => (closing(code, one.index + one[0].length) ?? code.length) > index,
+      (one) => (closingOffset(code, one.index + one[0].length) ?? code.length) > index,
     );
     const module = enclosing.map(([, name]) => name).join('.');
     return module === '' ? [] : [{ module, options: slice(code, statementFrom(code, index + head.length)) }];
@@ -98,12 +108,12 @@ function facadesIn(code: string): readonly { readonly module: string; readonly o
  * For each child spec or start call of `module`, returns the source of its options, followed by the definitions of the local functions,
  * variables and attributes that they use.
  */
-function startsIn(code: string, module = 'Oban'): readonly string[] {
+function startOptionsIn(code: string, module = 'Oban'): readonly string[] {
   const name = module.replaceAll('.', '\\.');
   const child = new RegExp(String.raw`\{\s*${name}\s*,|(?<![\w.])${name}\.(?:child_spec|start_link)\(`, 'g');
   return [...code.matchAll(child)].map(({ index, 0: head }) => {
     const start = index + head.length;
-    const options = split(code, { start, end: closing(code, start) ?? start }).map((part) => slice(code, part));
+    const options = splitTopLevel(code, { start, end: closingOffset(code, start) ?? start }).map((part) => slice(code, part));
     const parts = new Set([options.join(', ')]);
     for (const part of parts)
       for (const [word] of part.matchAll(/(?<![\w.:@])@?[a-z]\w*\b(?!:)/g)) for (const value of definitionsOf(word, code)) parts.add(value);
@@ -117,6 +127,6 @@ function definitionsOf(word: string, code: string): readonly string[] {
     : String.raw`^[ \t]*${word}\s*=(?![=~>])|\bdefp?\s+${word}\s*(?:\([^)]*\)\s*)?(?:,\s*do:|(do)\b)`;
   return [...code.matchAll(new RegExp(head, 'gm'))].map(({ index, 0: text, 1: block }) => {
     const start = index + text.length;
-    return slice(code, block ? { start, end: closing(code, start) ?? start } : statementFrom(code, start)).trim();
+    return slice(code, block ? { start, end: closingOffset(code, start) ?? start } : statementFrom(code, start)).trim();
   });
 }

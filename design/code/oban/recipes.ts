@@ -1,7 +1,7 @@
 /** The recipes of the option `oban`. */
 
 import { withDrill } from '../drill/recipes';
-import { main, type Recipe, type Recipes } from '../recipe';
+import { mainModulePath, type Recipe, type Recipes } from '../recipe';
 import obanConfig from './config.exs';
 import event from './event.ex';
 import eventConfig from './event_config.exs';
@@ -11,19 +11,19 @@ import obanMigration from './migration.exs';
 import { adaptToOban, obanChild } from './setup';
 import worker from './worker.ex';
 
-const testing = `import Config
+const testConfig = `import Config
 
 # Queues and plugins would query outside the SQL sandbox. Tests run jobs with \`Oban.Testing\`.
 config :my_app, Oban, testing: :manual
 `;
 
-function onOban(template: string, what: string, config: string): Recipe {
+function obanRecipe(template: string, what: string, config: string): Recipe {
   return {
     pieces: [
-      [main, template, what],
+      [mainModulePath, template, what],
       ['config/config.exs', config, 'Queues, and the plugin that rescues the jobs of a dead node.'],
       ['priv/repo/migrations/add_oban.exs', obanMigration, 'The tables of Oban.'],
-      ['config/test.exs', testing, 'No queues and no plugins in tests.'],
+      ['config/test.exs', testConfig, 'No queues and no plugins in tests.'],
     ],
     children: [obanChild],
     needs: ['oban'],
@@ -35,7 +35,7 @@ function onOban(template: string, what: string, config: string): Recipe {
 export const recipes: Recipes = {
   leader: withDrill(
     {
-      ...onOban(leader, 'Does the work on the node that Oban has elected.', eventConfig),
+      ...obanRecipe(leader, 'Does the work on the node that Oban has elected.', eventConfig),
       children: [obanChild, '{MyApp.Thing, fn -> :the_work end}'],
       // Before 2.23.1, a leader that has lost its lease renews its successor's: oban-bg/oban#1488.
       requirements: { oban: '>= 2.23.1 and < 3.0.0' },
@@ -45,6 +45,6 @@ export const recipes: Recipes = {
     },
     leaderDrill,
   ),
-  events: onOban(event, 'Delivers an event to each receiver.', eventConfig),
-  other: onOban(worker, 'The job.', obanConfig),
+  events: obanRecipe(event, 'Delivers an event to each receiver.', eventConfig),
+  other: obanRecipe(worker, 'The job.', obanConfig),
 };

@@ -1,6 +1,6 @@
 /** The recipes of the option `one-instance`. */
 
-import { main, type Recipes } from '../recipe';
+import { mainModulePath, type Recipes } from '../recipe';
 import instanceConfig from './config.exs';
 import instance from './instance.ex';
 
@@ -8,7 +8,7 @@ export const recipes: Recipes = {
   job: 'The work stays as it is: the platform calls it with `bin/my_app eval`.',
   other: {
     pieces: [
-      [main, instance, 'Runs its child on the designated instance.'],
+      [mainModulePath, instance, 'Runs its child on the designated instance.'],
       ['config/runtime.exs', instanceConfig, 'Marks the designated instance.'],
     ],
     children: ['{MyApp.Thing, {Agent, fn -> :the_work end}}'],

@@ -1,15 +1,15 @@
 /** The recipes of the option `partisan`. */
 
-import { main, type Recipe, type Recipes } from '../recipe';
+import { mainModulePath, type Recipe, type Recipes } from '../recipe';
 import partisan from './hyparview.exs';
 import partisanMessages from './messages.ex';
 import peers from './peers.ex';
 import tls from './tls.exs';
 
-function onPartisan(config: string, ...notes: readonly string[]): Recipe {
+function partisanRecipe(config: string, ...notes: readonly string[]): Recipe {
   return {
     pieces: [
-      [main, partisanMessages, 'Broadcasts to every node.'],
+      [mainModulePath, partisanMessages, 'Broadcasts to every node.'],
       ['config/runtime.exs', config, 'How the nodes find each other.'],
       ['lib/my_app/thing/peers.ex', peers, 'Joins the cluster, and joins it again after a partition.'],
     ],
@@ -24,10 +24,10 @@ function onPartisan(config: string, ...notes: readonly string[]): Recipe {
 }
 
 export const recipes: Recipes = {
-  open: onPartisan(
+  open: partisanRecipe(
     tls,
     'Give each node a certificate from your CA, and set `CLUSTER_CERTFILE`, `CLUSTER_KEYFILE` and `CLUSTER_CACERTFILE`.',
     'Set `RELEASE_DISTRIBUTION=none`: Partisan’s TLS does not protect distributed Erlang. `bin/… remote`, `rpc` and `stop` then no longer work.',
   ),
-  other: onPartisan(partisan, 'Set `RELEASE_DISTRIBUTION=name`, and `RELEASE_NODE` to the application’s name, `@` and `NODE_IP`.'),
+  other: partisanRecipe(partisan, 'Set `RELEASE_DISTRIBUTION=name`, and `RELEASE_NODE` to the application’s name, `@` and `NODE_IP`.'),
 };

@@ -1,12 +1,12 @@
 /** Files shared by the recipes that include a partition test. */
 
-import type { Piece } from '../recipe';
+import type { RecipeFile } from '../recipe';
 import peerCluster from './cluster.exs';
 
-export const cluster: Piece = [
+export const peerClusterFile: RecipeFile = [
   'test/support/peer_cluster.exs',
   peerCluster,
   'Starts real nodes in a test, and cuts the links between them.',
 ];
 
-export const partitionTest = 'test/my_app/thing_partition_test.exs';
+export const partitionTestPath = 'test/my_app/thing_partition_test.exs';

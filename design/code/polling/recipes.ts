@@ -1,13 +1,13 @@
 /** The recipes of the option `polling`. */
 
-import { main, type Recipes } from '../recipe';
+import { mainModulePath, type Recipes } from '../recipe';
 import pollingConfig from './config.exs';
 import polling from './file.ex';
 
 export const recipes: Recipes = {
   other: {
     pieces: [
-      [main, polling, 'Polls the file, and serves reads from memory.'],
+      [mainModulePath, polling, 'Polls the file, and serves reads from memory.'],
       ['config/runtime.exs', pollingConfig, 'The URL of the file.'],
     ],
     children: ['MyApp.Thing'],

@@ -1,7 +1,7 @@
 /** The recipes of the option `postgres-lock`. */
 
 import { withDrill } from '../drill/recipes';
-import { inPostgres, one, type Recipes } from '../recipe';
+import { moduleRecipe, postgresRecipe, type Recipes } from '../recipe';
 import jobDrill from './job.drill.exs';
 import lockedJob from './job.ex';
 import jobMigration from './job_migration.exs';
@@ -12,18 +12,18 @@ import lockedKey from './lock.ex';
 import lockedLong from './long.ex';
 
 export const recipes: Recipes = {
-  long: withDrill(one(lockedLong, 'Runs one job for each key at a time.', 'ecto_sql', 'postgrex'), lockDrill),
-  lock: withDrill(one(lockedKey, 'A per-key lock.', 'ecto_sql', 'postgrex'), lockDrill),
+  long: withDrill(moduleRecipe(lockedLong, 'Runs one job for each key at a time.', 'ecto_sql', 'postgrex'), lockDrill),
+  lock: withDrill(moduleRecipe(lockedKey, 'A per-key lock.', 'ecto_sql', 'postgrex'), lockDrill),
   job: withDrill(
     {
-      ...inPostgres(lockedJob, jobMigration, 'Runs once per period, on the node that gets the lock.'),
+      ...postgresRecipe(lockedJob, jobMigration, 'Runs once per period, on the node that gets the lock.'),
       children: ['{MyApp.Thing, every: :timer.hours(1)}'],
     },
     jobDrill,
   ),
   other: withDrill(
     {
-      ...one(lockedLeader, 'Runs a child on the node that holds the lock.', 'ecto_sql', 'postgrex'),
+      ...moduleRecipe(lockedLeader, 'Runs a child on the node that holds the lock.', 'ecto_sql', 'postgrex'),
       children: ['{MyApp.Thing, {Agent, fn -> :the_work end}}'],
     },
     leaderDrill,

@@ -1,6 +1,6 @@
 /** The recipes of the options `postgres` and `stored-messages`. */
 
-import { inPostgres, type Recipes } from '../recipe';
+import { postgresRecipe, type Recipes } from '../recipe';
 import files from './files.ex';
 import filesMigration from './files_migration.exs';
 import items from './items.ex';
@@ -38,26 +38,26 @@ import totals from './totals.ex';
 import totalsMigration from './totals_migration.exs';
 
 export const recipes: Recipes = {
-  counter: inPostgres(totals, totalsMigration, 'Adds to a total in one statement.'),
-  'last-seen': inPostgres(latest, latestMigration, 'Keeps the newest report of each device.'),
-  measurements: inPostgres(series, seriesMigration, 'Inserts each row once, into the partition of its day.'),
-  presence: inPostgres(online, onlineMigration, 'Lists users with a heartbeat in the last minute.'),
-  files: inPostgres(files, filesMigration, 'Stores small files under random keys.'),
-  inventory: inPostgres(stock, stockMigration, 'Reserves stock without overselling.'),
-  'rate-limit': inPostgres(quota, quotaMigration, 'One exact count for each client and day.'),
-  money: inPostgres(ledger, ledgerMigration, 'Moves amounts between accounts, once.'),
-  cart: inPostgres(items, itemsMigration, 'A row for each item.'),
-  cache: inPostgres(results, resultsMigration, 'Caches results, and computes them on a miss.'),
-  ids: inPostgres(numbers, numbersMigration, 'Allocates gapless numbers.'),
+  counter: postgresRecipe(totals, totalsMigration, 'Adds to a total in one statement.'),
+  'last-seen': postgresRecipe(latest, latestMigration, 'Keeps the newest report of each device.'),
+  measurements: postgresRecipe(series, seriesMigration, 'Inserts each row once, into the partition of its day.'),
+  presence: postgresRecipe(online, onlineMigration, 'Lists users with a heartbeat in the last minute.'),
+  files: postgresRecipe(files, filesMigration, 'Stores small files under random keys.'),
+  inventory: postgresRecipe(stock, stockMigration, 'Reserves stock without overselling.'),
+  'rate-limit': postgresRecipe(quota, quotaMigration, 'One exact count for each client and day.'),
+  money: postgresRecipe(ledger, ledgerMigration, 'Moves amounts between accounts, once.'),
+  cart: postgresRecipe(items, itemsMigration, 'A row for each item.'),
+  cache: postgresRecipe(results, resultsMigration, 'Caches results, and computes them on a miss.'),
+  ids: postgresRecipe(numbers, numbersMigration, 'Allocates gapless numbers.'),
   sequence: 'Postgres provides this: `add :number, :bigserial` in a migration.',
-  idempotency: inPostgres(once, onceMigration, 'Skips the work for a key that it has seen.'),
-  revocation: inPostgres(revoked, revokedMigration, 'Revokes tokens, and checks them.'),
-  leaderboard: inPostgres(scores, scoresMigration, 'Adds points, and ranks the players.'),
-  place: inPostgres(places, placesMigration, 'Gives out a limited number of places.'),
-  other: inPostgres(records, recordsMigration, 'Optimistic locking: rejects saves based on a stale version.'),
+  idempotency: postgresRecipe(once, onceMigration, 'Skips the work for a key that it has seen.'),
+  revocation: postgresRecipe(revoked, revokedMigration, 'Revokes tokens, and checks them.'),
+  leaderboard: postgresRecipe(scores, scoresMigration, 'Adds points, and ranks the players.'),
+  place: postgresRecipe(places, placesMigration, 'Gives out a limited number of places.'),
+  other: postgresRecipe(records, recordsMigration, 'Optimistic locking: rejects saves based on a stale version.'),
 };
 
 export const storedMessages: Recipes = {
-  'no-cluster': { ...inPostgres(notified, messagesMigration, 'Stores messages and announces them.'), children: ['MyApp.Thing'] },
-  other: inPostgres(messages, messagesMigration, 'Stores messages and announces them.', 'phoenix_pubsub'),
+  'no-cluster': { ...postgresRecipe(notified, messagesMigration, 'Stores messages and announces them.'), children: ['MyApp.Thing'] },
+  other: postgresRecipe(messages, messagesMigration, 'Stores messages and announces them.', 'phoenix_pubsub'),
 };

@@ -1,8 +1,8 @@
 /** The recipes of the option `ra`. */
 
 import { drillNodes, withDrill } from '../drill/recipes';
-import { cluster, partitionTest } from '../partition/recipes';
-import { main, type Piece, type Recipe, type Recipes, renewed } from '../recipe';
+import { partitionTestPath, peerClusterFile } from '../partition/recipes';
+import { mainModulePath, noRenewableLockMessage, type Recipe, type RecipeFile, type Recipes } from '../recipe';
 import raftConfig from './config.exs';
 import leaderDrill from './leader.drill.exs';
 import raftLeader from './leader.ex';
@@ -22,10 +22,16 @@ const drillSettings = `config :ra, data_dir: ~c"drill-ra"
 members = ${drillNodes}
 config :my_app, MyApp.Thing.Raft, nodes: members`;
 
-export function onRaft(template: string, drill: string | undefined, what: string, more: readonly Piece[] = [], group = raft): Recipe {
+export function raftRecipe(
+  template: string,
+  drill: string | undefined,
+  what: string,
+  more: readonly RecipeFile[] = [],
+  group = raft,
+): Recipe {
   const recipe: Recipe = {
     pieces: [
-      [main, template, what],
+      [mainModulePath, template, what],
       ['lib/my_app/thing/raft.ex', group, 'Runs the Raft group, independently of its state machine.'],
       ['lib/my_app/thing/machine.ex', raftMachine, 'Applies each command once.'],
       ['config/runtime.exs', raftConfig, 'The nodes and the disk of the group.'],
@@ -41,20 +47,20 @@ export function onRaft(template: string, drill: string | undefined, what: string
   return drill === undefined ? recipe : withDrill(recipe, drill, drillSettings);
 }
 
-const raftedLeader: Recipe = {
-  ...onRaft(raftLeader, leaderDrill, 'Runs a child on the elected node.'),
+const leaderRecipe: Recipe = {
+  ...raftRecipe(raftLeader, leaderDrill, 'Runs a child on the elected node.'),
   children: ['MyApp.Thing.Raft', '{MyApp.Thing, {Agent, fn -> :the_work end}}'],
 };
 
 export const recipes: Recipes = {
-  renewed,
-  revocation: onRaft(revoked, undefined, 'Revokes tokens, and checks them.'),
-  inventory: onRaft(raftStock, stockDrill, 'Stock whose changes a majority of the nodes commits.', [
-    [partitionTest, raftStockTest, 'Partitions three real nodes, and sells on both sides.'],
-    cluster,
+  renewed: noRenewableLockMessage,
+  revocation: raftRecipe(revoked, undefined, 'Revokes tokens, and checks them.'),
+  inventory: raftRecipe(raftStock, stockDrill, 'Stock whose changes a majority of the nodes commits.', [
+    [partitionTestPath, raftStockTest, 'Partitions three real nodes, and sells on both sides.'],
+    peerClusterFile,
   ]),
-  lock: onRaft(raftLock, lockDrill, 'A per-key lock.'),
-  leader: raftedLeader,
-  job: raftedLeader,
-  other: onRaft(raftStore, storeDrill, 'Values with versions, which a majority writes.'),
+  lock: raftRecipe(raftLock, lockDrill, 'A per-key lock.'),
+  leader: leaderRecipe,
+  job: leaderRecipe,
+  other: raftRecipe(raftStore, storeDrill, 'Values with versions, which a majority writes.'),
 };

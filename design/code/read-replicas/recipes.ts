@@ -4,7 +4,7 @@ import type { Recipes } from '../recipe';
 import replicaConfig from './config.exs';
 import replica from './replica.ex';
 
-const testing = `import Config
+const testConfig = `import Config
 
 # A test must see its own writes, which only the sandbox of the primary has.
 config :my_app, replica: MyApp.Repo
@@ -15,7 +15,7 @@ export const recipes: Recipes = {
     pieces: [
       ['lib/my_app/repo/replica.ex', replica, 'Reads from the replica of this region.'],
       ['config/runtime.exs', replicaConfig, 'The address of the replica.'],
-      ['config/test.exs', testing, 'Tests read from the primary.'],
+      ['config/test.exs', testConfig, 'Tests read from the primary.'],
     ],
     children: ['MyApp.Repo.Replica'],
     needs: ['ecto_sql', 'postgrex'],

@@ -1,13 +1,13 @@
 /** The recipes of the option `relay`. */
 
-import { main, type Recipes } from '../recipe';
+import { mainModulePath, type Recipes } from '../recipe';
 import relayConfig from './config.exs';
 import relay from './relay.ex';
 
 export const recipes: Recipes = {
   other: {
     pieces: [
-      [main, relay, 'Sends each message once to each region.'],
+      [mainModulePath, relay, 'Sends each message once to each region.'],
       ['config/runtime.exs', relayConfig, 'The region of this node.'],
     ],
     children: ['MyApp.Thing'],

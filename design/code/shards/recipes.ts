@@ -1,6 +1,6 @@
 /** The recipes of the option `shards`. */
 
-import { main, type Recipes } from '../recipe';
+import { mainModulePath, type Recipes } from '../recipe';
 import shardsConfig from './config.exs';
 import shardsMigration from './migration.exs';
 import shards from './shards.ex';
@@ -8,7 +8,7 @@ import shards from './shards.ex';
 export const recipes: Recipes = {
   other: {
     pieces: [
-      [main, shards, 'Finds the database of a customer.'],
+      [mainModulePath, shards, 'Finds the database of a customer.'],
       ['config/runtime.exs', shardsConfig, 'The databases.'],
       ['priv/repo/migrations/create_thing_customers.exs', shardsMigration, 'Maps customers to databases.'],
     ],

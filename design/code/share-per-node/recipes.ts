@@ -1,10 +1,10 @@
 /** The recipes of the option `share-per-node`. */
 
-import { type Recipes, started } from '../recipe';
+import { type Recipes, supervisedRecipe } from '../recipe';
 import limiter from './limiter.ex';
 import localSlots from './slots.ex';
 
 export const recipes: Recipes = {
-  concurrency: started(localSlots, 'Slots that are freed when their process exits.'),
-  other: started(limiter, 'Each node enforces its share.'),
+  concurrency: supervisedRecipe(localSlots, 'Slots that are freed when their process exits.'),
+  other: supervisedRecipe(limiter, 'Each node enforces its share.'),
 };

@@ -2,7 +2,7 @@
 
 import entityDrill from '../drill/entity.drill.exs';
 import { withDrill } from '../drill/recipes';
-import { one, processes, type Recipes } from '../recipe';
+import { moduleRecipe, type Recipes, registryAndSupervisor } from '../recipe';
 import connectionsDrill from './connections.drill.exs';
 import connections from './connections.ex';
 import syn from './entity.ex';
@@ -11,25 +11,28 @@ import entries from './entries.ex';
 import onlineDrill from './online.drill.exs';
 import online from './online.ex';
 
-const setup = '%{id: MyApp.Thing, start: {MyApp.Thing, :setup, []}}';
+const setupChildSpec = '%{id: MyApp.Thing, start: {MyApp.Thing, :setup, []}}';
 
 export const recipes: Recipes = {
-  presence: withDrill({ ...one(online, 'Lists who is online, with each of their connections.', 'syn'), children: [setup] }, onlineDrill),
+  presence: withDrill(
+    { ...moduleRecipe(online, 'Lists who is online, with each of their connections.', 'syn'), children: [setupChildSpec] },
+    onlineDrill,
+  ),
   metadata: withDrill(
-    { ...one(entries, 'Names with metadata, which every node looks up locally.', 'syn'), children: [setup] },
+    { ...moduleRecipe(entries, 'Names with metadata, which every node looks up locally.', 'syn'), children: [setupChildSpec] },
     entriesDrill,
   ),
   pinned: withDrill(
     {
-      ...one(connections, 'Finds the newest connection of each id.', 'syn'),
-      children: [setup],
+      ...moduleRecipe(connections, 'Finds the newest connection of each id.', 'syn'),
+      children: [setupChildSpec],
     },
     connectionsDrill,
   ),
   other: withDrill(
     {
-      ...one(syn, 'One process for each id, which every node finds.', 'syn'),
-      children: [setup, ...processes.slice(1)],
+      ...moduleRecipe(syn, 'One process for each id, which every node finds.', 'syn'),
+      children: [setupChildSpec, ...registryAndSupervisor.slice(1)],
     },
     entityDrill,
   ),

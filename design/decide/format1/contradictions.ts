@@ -9,17 +9,17 @@ export interface Contradiction {
   readonly why: string;
 }
 
-const ordering = ['linearizable', 'sequential'];
-const strict = ['never-negative', 'sum-conserved', 'one-holder'];
+const totalOrderLevels = ['linearizable', 'sequential'];
+const strictInvariants = ['never-negative', 'sum-conserved', 'one-holder'];
 
 const conflicts: readonly (readonly [key: string, values: readonly string[], otherKey: string, otherValue: string, why: string])[] = [
-  ['consistency', ordering, 'partition', 'serve-both-sides', 'Two sides that both accept writes cannot agree on their order.'],
+  ['consistency', totalOrderLevels, 'partition', 'serve-both-sides', 'Two sides that both accept writes cannot agree on their order.'],
   ['consistency', ['linearizable'], 'partition', 'serve-stale-reads', 'A linearizable read is never stale.'],
-  ['consistency', ordering, 'offline', 'true', 'Offline writes cannot be ordered until the client reconnects.'],
+  ['consistency', totalOrderLevels, 'offline', 'true', 'Offline writes cannot be ordered until the client reconnects.'],
   ['partition', ['refuse-minority'], 'offline', 'true', 'An offline client is a minority that accepts writes.'],
-  ['invariants', strict, 'partition', 'serve-both-sides', 'Each side can keep the invariant while the merged result breaks it.'],
-  ['invariants', strict, 'offline', 'true', 'An offline client cannot check the invariant against other writes.'],
-  ['invariants', strict, 'consistency', 'eventual', 'The invariant needs each write to see all earlier ones.'],
+  ['invariants', strictInvariants, 'partition', 'serve-both-sides', 'Each side can keep the invariant while the merged result breaks it.'],
+  ['invariants', strictInvariants, 'offline', 'true', 'An offline client cannot check the invariant against other writes.'],
+  ['invariants', strictInvariants, 'consistency', 'eventual', 'The invariant needs each write to see all earlier ones.'],
 ];
 
 export function contradictionsIn({ cluster: { geography, roundTripMs }, classes }: Format1): readonly Contradiction[] {

@@ -7,7 +7,7 @@ type Pairs = readonly (readonly [old: AnswerValue, now: AnswerValue])[];
 /** Maps a format 1 key to its current question and its old-to-new value pairs. Without pairs, values carry over unchanged. */
 type Equivalents = Readonly<Record<string, readonly [question: string, pairs?: Pairs]>>;
 
-const same = (ids: string): Pairs => ids.split(' ').map((id) => [id, id]);
+const identityPairs = (ids: string): Pairs => ids.split(' ').map((id) => [id, id]);
 
 const clusterEquivalents: Equivalents = {
   size: ['nodes'],
@@ -25,7 +25,7 @@ const clusterEquivalents: Equivalents = {
       ['untrusted', 'open'],
     ],
   ],
-  present: ['runs', [...same('none postgres redis'), ['etcd-consul', 'etcd']]],
+  present: ['runs', [...identityPairs('none postgres redis'), ['etcd-consul', 'etcd']]],
 };
 
 const { size: _size, ...withoutSize } = clusterEquivalents;
@@ -35,7 +35,7 @@ const classEquivalents: Equivalents = {
   kind: [
     'kind',
     [
-      ...same('inventory money configuration leader lock job session cart counter presence document cache messaging'),
+      ...identityPairs('inventory money configuration leader lock job session cart counter presence document cache messaging'),
       ['rate-limiter', 'rate-limit'],
       ['metrics', 'measurements'],
       ['device-state', 'last-seen'],
@@ -54,16 +54,16 @@ const classEquivalents: Equivalents = {
   ],
 };
 
-const mostNodes = 100_000;
-const mostGigabytes = 1e9;
+const maxNodes = 100_000;
+const maxGigabytes = 1e9;
 
 /** One situation for each class. A design without classes is a decision about the cluster; a class without a kind is `state`. */
 export function migrate({ name: design, app, cluster, classes }: Format1): readonly Situation[] {
   // `nodes` includes expected growth, so it equals `size` only if there is no `projectedSize`.
-  const isSizeExact = cluster.projectedSize === undefined && Number(cluster.size) <= mostNodes;
-  const shared = split(cluster, isSizeExact ? clusterEquivalents : withoutSize, 'cluster.');
+  const isSizeExact = cluster.projectedSize === undefined && Number(cluster.size) <= maxNodes;
+  const shared = splitByEquivalence(cluster, isSizeExact ? clusterEquivalents : withoutSize, 'cluster.');
   return (classes.length > 0 ? classes : [undefined]).map((answers) => {
-    const own = split(answers ?? {}, classEquivalents, '');
+    const own = splitByEquivalence(answers ?? {}, classEquivalents, '');
     const kept = [...own.kept, ...shared.kept];
     const closest = Object.entries({ ...closestForCluster(cluster), ...closestForClass(answers ?? {}) });
     return {
@@ -78,12 +78,16 @@ export function migrate({ name: design, app, cluster, classes }: Format1): reado
   });
 }
 
-function split(values: Values, equivalents: Equivalents, prefix: string): { readonly exact: Values; readonly kept: readonly string[] } {
+function splitByEquivalence(
+  values: Values,
+  equivalents: Equivalents,
+  prefix: string,
+): { readonly exact: Values; readonly kept: readonly string[] } {
   const exact: Record<string, AnswerValue> = {};
   const kept: string[] = [];
   for (const [key, value] of Object.entries(values)) {
     const [question, pairs] = equivalents[key] ?? [];
-    const now = translated(value, pairs);
+    const now = translateValue(value, pairs);
     if (question !== undefined && now !== undefined) exact[question] = now;
     else kept.push(`${prefix}${key}: ${[value].flat().join(', ')}`);
   }
@@ -91,7 +95,7 @@ function split(values: Values, equivalents: Equivalents, prefix: string): { read
 }
 
 /** Maps a value, or each item of a list, through `pairs`. Returns undefined if any has no mapping. */
-function translated(value: AnswerValue, pairs: Pairs | undefined): AnswerValue | undefined {
+function translateValue(value: AnswerValue, pairs: Pairs | undefined): AnswerValue | undefined {
   if (!pairs) return value;
   const items = [value].flat().map((item) => pairs.find(([from]) => from === item)?.[1]);
   if (items.includes(undefined)) return undefined;
@@ -107,7 +111,7 @@ function closestForCluster({ size, projectedSize, geography, roundTripMs, platfo
   const hasStableNodes = platform === 'kubernetes-statefulset' || platform === 'static-hosts';
   const replacesNodes = platform === 'kubernetes-pods' || membership === 'changing';
   return {
-    nodes: nodes > 0 ? Math.min(nodes, mostNodes) : undefined,
+    nodes: nodes > 0 ? Math.min(nodes, maxNodes) : undefined,
     regions: geography === 'zones' ? false : roundTripMs === undefined ? undefined : Number(roundTripMs) >= 20,
     runs: present === undefined ? undefined : runs.length > 0 ? runs : ['none'],
     disks: hasStableNodes || (replacesNodes ? false : undefined),
@@ -119,17 +123,17 @@ function closestForClass(answers: Values): Situation {
   const gigabytes = (Number(bytesPerItem) * Number(items)) / 1e9;
   const mayBeLate = consistency === 'eventual' || consistency === 'causal' || consistency === 'sequential';
   return {
-    twice: twiceOf(answers),
+    twice: duplicateCostOf(answers),
     late: consistency === 'linearizable' ? 'now' : mayBeLate ? 'seconds' : undefined,
     ordered: consistency === 'causal' || consistency === 'sequential' ? true : undefined,
     reads: readsPerWrite === undefined ? undefined : Number(readsPerWrite) >= 100 ? 'often' : 'seldom',
-    gigabytes: Number.isNaN(gigabytes) ? undefined : Math.min(gigabytes, mostGigabytes),
+    gigabytes: Number.isNaN(gigabytes) ? undefined : Math.min(gigabytes, maxGigabytes),
     survives: durability === 'one-node' ? true : undefined,
   };
 }
 
 /** Derives the `twice` answer (the cost of duplicates). If the old answers disagree, the one that protects the data wins. */
-function twiceOf({ invariants = [], duplicateExecution, partition, lostUpdate }: Values): string | undefined {
+function duplicateCostOf({ invariants = [], duplicateExecution, partition, lostUpdate }: Values): string | undefined {
   const rules = [invariants].flat().filter((rule) => rule !== 'none');
   if (rules.some((rule) => rule !== 'unique') || duplicateExecution === 'serious' || duplicateExecution === 'critical') return 'damage';
   if (partition === 'serve-both-sides') return 'merges';
@@ -141,14 +145,14 @@ function twiceOf({ invariants = [], duplicateExecution, partition, lostUpdate }:
 export function restore(situations: readonly Situation[]): Format1 {
   const [first = {}] = situations;
   const hasGrowth = first.kept?.some((line) => line.startsWith('cluster.projectedSize: '));
-  const cluster = restored(first, hasGrowth ? withoutSize : clusterEquivalents, Object.keys(clusterFields), 'cluster.');
+  const cluster = restoreFields(first, hasGrowth ? withoutSize : clusterEquivalents, Object.keys(clusterFields), 'cluster.');
   const classes = situations
     .filter(({ kind }) => kind !== 'cluster')
-    .map((one) => restored(one, classEquivalents, ['name', ...Object.keys(classFields)], ''));
+    .map((one) => restoreFields(one, classEquivalents, ['name', ...Object.keys(classFields)], ''));
   return readFormat1({ name: first.design, app: first.app, cluster, classes }).design;
 }
 
-function restored(situation: Situation, equivalents: Equivalents, keys: readonly string[], prefix: string): object {
+function restoreFields(situation: Situation, equivalents: Equivalents, keys: readonly string[], prefix: string): object {
   const entries = keys.map((key) => {
     const label = `${prefix}${key}: `;
     const kept = situation.kept?.find((line) => line.startsWith(label))?.slice(label.length);
@@ -159,7 +163,7 @@ function restored(situation: Situation, equivalents: Equivalents, keys: readonly
       key,
       value === undefined
         ? undefined
-        : translated(
+        : translateValue(
             value,
             pairs?.map(([old, now]) => [now, old]),
           ),

@@ -1,17 +1,17 @@
 /** Reads answers format 1: a design with a `cluster` and several `classes`. */
 import {
   appField,
-  type Field,
+  type FieldParser,
   fieldOf,
   isMapping,
   type NumberSource,
   nameField,
+  quoteValue,
   readFields,
   type SituationError,
-  shown,
   unknown,
 } from '../situation';
-import { idIn, isBlank } from '../spelling';
+import { isBlank, matchId } from '../spelling';
 import type { AnswerValue } from '../types';
 
 export type Values = Readonly<Record<string, AnswerValue>>;
@@ -25,55 +25,57 @@ export interface Format1 {
   readonly classes: readonly Values[];
 }
 
-const untitled = { id: '', text: '', help: '' };
-const choice = (kind: 'one' | 'many', ids: string): Field =>
-  fieldOf({ ...untitled, kind, choices: ids.split(' ').map((id) => ({ id, text: id, detail: '' })) });
-const one = (ids: string): Field => choice('one', ids);
-const many =
-  (ids: string): Field =>
+const blankQuestion = { id: '', text: '', help: '' };
+const choice = (kind: 'one' | 'many', ids: string): FieldParser =>
+  fieldOf({ ...blankQuestion, kind, choices: ids.split(' ').map((id) => ({ id, text: id, detail: '' })) });
+const singleChoiceField = (ids: string): FieldParser => choice('one', ids);
+const multiChoiceField =
+  (ids: string): FieldParser =>
   (value) =>
     Array.isArray(value) && value.length === 0 ? undefined : choice('many', ids)(value);
-const number = (minimum: number, maximum: number, unit: string): Field =>
-  fieldOf({ ...untitled, kind: 'number', range: { minimum, maximum, unit } });
-const cost = one('none annoying serious critical');
+const number = (minimum: number, maximum: number, unit: string): FieldParser =>
+  fieldOf({ ...blankQuestion, kind: 'number', range: { minimum, maximum, unit } });
+const costField = singleChoiceField('none annoying serious critical');
 
 /** Listed in the order of the format 1 wizard, whose saved steps refer to fields by index. So is `classFields`. */
-export const clusterFields: Readonly<Record<string, Field>> = {
+export const clusterFields: Readonly<Record<string, FieldParser>> = {
   size: number(1, 1e6, 'nodes'),
   projectedSize: number(1, 1e6, 'nodes'),
-  membership: one('fixed changing'),
-  geography: one('one-data-centre zones regions'),
+  membership: singleChoiceField('fixed changing'),
+  geography: singleChoiceField('one-data-centre zones regions'),
   roundTripMs: number(0, 10_000, 'ms'),
-  network: one('trusted untrusted'),
-  platform: one('kubernetes-pods kubernetes-statefulset kubernetes-dns fly ec2 consul nomad static-hosts gossip postgres local'),
-  present: many('none phoenix postgres redis etcd-consul oban horde'),
-  consensusExperience: one('none some production'),
-  operations: one('minimal moderate high'),
+  network: singleChoiceField('trusted untrusted'),
+  platform: singleChoiceField(
+    'kubernetes-pods kubernetes-statefulset kubernetes-dns fly ec2 consul nomad static-hosts gossip postgres local',
+  ),
+  present: multiChoiceField('none phoenix postgres redis etcd-consul oban horde'),
+  consensusExperience: singleChoiceField('none some production'),
+  operations: singleChoiceField('minimal moderate high'),
 };
 
-export const classFields: Readonly<Record<string, Field>> = {
-  kind: one(
+export const classFields: Readonly<Record<string, FieldParser>> = {
+  kind: singleChoiceField(
     'inventory money configuration leader lock job session cart counter presence document cache rate-limiter metrics messaging device-state id-allocation',
   ),
-  consistency: one('eventual read-your-writes causal sequential linearizable'),
-  partition: one('refuse-minority serve-stale-reads serve-both-sides'),
-  invariants: many('none unique never-negative sum-conserved one-holder'),
-  conflicts: one('impossible commutative sets last-value ask-person'),
-  offline: fieldOf({ ...untitled, kind: 'yes-no' }),
-  routing: one('sticky any-node'),
+  consistency: singleChoiceField('eventual read-your-writes causal sequential linearizable'),
+  partition: singleChoiceField('refuse-minority serve-stale-reads serve-both-sides'),
+  invariants: multiChoiceField('none unique never-negative sum-conserved one-holder'),
+  conflicts: singleChoiceField('impossible commutative sets last-value ask-person'),
+  offline: fieldOf({ ...blankQuestion, kind: 'yes-no' }),
+  routing: singleChoiceField('sticky any-node'),
   writesPerSecond: number(0, 1e9, 'writes a second'),
   readsPerWrite: number(0, 1e9, 'reads per write'),
   bytesPerItem: number(0, 1e12, 'bytes'),
   items: number(0, 1e12, 'items'),
-  durability: one('may-be-lost one-node all-nodes'),
-  lostUpdate: cost,
-  duplicateExecution: cost,
-  unavailability: cost,
+  durability: singleChoiceField('may-be-lost one-node all-nodes'),
+  lostUpdate: costField,
+  duplicateExecution: costField,
+  unavailability: costField,
 };
 
 /** Returns the entry whose key matches `id`, ignoring case and separators. */
 export function entryOf(input: object, id: string): readonly [key: string, value: unknown] | undefined {
-  return Object.entries(input).find(([key]) => idIn(key, [id]));
+  return Object.entries(input).find(([key]) => matchId(key, [id]));
 }
 
 /** Parses a format 1 design. Invalid values are omitted and reported in `errors`. */
@@ -82,32 +84,32 @@ export function readFormat1(
   sourceOf?: NumberSource,
 ): { readonly design: Format1; readonly errors: readonly SituationError[] } {
   const errors: SituationError[] = [];
-  const isUnknown = (value: unknown): boolean => isBlank(value) || idIn(value, [unknown]) !== undefined;
-  const mapping = (value: unknown, path: string, fields: Readonly<Record<string, Field>>): Values => {
+  const isUnknown = (value: unknown): boolean => isBlank(value) || matchId(value, [unknown]) !== undefined;
+  const mapping = (value: unknown, path: string, fields: Readonly<Record<string, FieldParser>>): Values => {
     if (!isMapping(value)) {
-      if (!isUnknown(value)) errors.push({ path, message: `Found ${shown(value)}; expected a mapping of answers.` });
+      if (!isUnknown(value)) errors.push({ path, message: `Found ${quoteValue(value)}; expected a mapping of answers.` });
       return {};
     }
     const read = readFields(value, fields, path && `${path}.`, sourceOf);
     errors.push(...read.errors);
     return Object.fromEntries(Object.entries(read.values).filter(([, answer]) => answer !== unknown));
   };
-  const skipped: Field = () => undefined;
-  const kind: Field = () => ({ expected: '`kind` inside an entry of `classes`. For a file without classes, write `version: 2`.' });
+  const skipped: FieldParser = () => undefined;
+  const kind: FieldParser = () => ({ expected: '`kind` inside an entry of `classes`. For a file without classes, write `version: 2`.' });
   const top = { version: skipped, name: nameField, app: appField, cluster: skipped, classes: skipped };
   const { name = 'Design', app } = mapping(input, '', entryOf(input, 'kind') ? { ...top, kind } : top);
   const [clusterKey = '', clusterValue] = entryOf(input, 'cluster') ?? [];
   const cluster = mapping(clusterValue, clusterKey, clusterFields);
   const [classesKey = '', list] = entryOf(input, 'classes') ?? [];
   if (!Array.isArray(list) && !isUnknown(list))
-    errors.push({ path: classesKey, message: `Found ${shown(list)}; expected a list of classes.` });
+    errors.push({ path: classesKey, message: `Found ${quoteValue(list)}; expected a list of classes.` });
   const names = new Set<string>();
   const classes = (Array.isArray(list) ? list : []).map((entry, index): Values => {
     const path = `${classesKey}[${index}]`;
     const { name: given, ...answers } = mapping(entry, path, { name: nameField, ...classFields });
     const own = String(given ?? answers.kind ?? `component ${index + 1}`).trim();
     if (names.has(own))
-      errors.push({ path: `${path}.name`, message: `Another class is also called ${shown(own)}. Give each its own name.` });
+      errors.push({ path: `${path}.name`, message: `Another class is also called ${quoteValue(own)}. Give each its own name.` });
     names.add(own);
     return { name: own, ...answers };
   });

@@ -1,6 +1,6 @@
 import type { OptionId } from '../ids';
 import type { Kind } from '../option';
-import { asFor } from '../variants';
+import { reuseFromKind } from '../variants';
 import { lock } from './lock';
 
 export const bestEffortLock: Kind = {
@@ -11,6 +11,6 @@ export const bestEffortLock: Kind = {
   requires: ['Eventual', 'A key normally has one holder, and a second one only repeats work.'],
   normal: { ...lock.normal, twice: 'harmless', survives: false },
   fits: Object.fromEntries(
-    Object.entries(lock.fits).map(([id, [fit, reason]]) => [id, [fit, reason, asFor('lock', lock, id as OptionId)]]),
+    Object.entries(lock.fits).map(([id, [fit, reason]]) => [id, [fit, reason, reuseFromKind('lock', lock, id as OptionId)]]),
   ),
 };

@@ -3,9 +3,9 @@ import { kindFrom } from '../option-page';
 import { pubsubCache } from '../options/pubsub-cache';
 import page from './cache.md';
 
-const eachPays = 'Every node pays for the same miss.';
-const onlyExpires = { lacks: 'The copies on other nodes stay until they expire, and here they must be purged on demand.' };
-const needsSource = { lacks: 'An expired entry needs the source, and here reads must work while that is down.' };
+const repeatedMissReason = 'Every node pays for the same miss.';
+const lacksPurge = { lacks: 'The copies on other nodes stay until they expire, and here they must be purged on demand.' };
+const lacksOutageReads = { lacks: 'An expired entry needs the source, and here reads must work while that is down.' };
 
 const servesStale: Partial<Option> = {
   why: 'Each node serves its last copy of a key while the source is down.',
@@ -44,27 +44,35 @@ export const cache = kindFrom(page, {
     'local-cache': [
       10,
       'A miss reads the source, so nothing is replicated or agreed on.',
-      ({ costly, purge, outage }) => ({ ...(outage && needsSource), ...(costly && { against: [3, eachPays] }), ...(purge && onlyExpires) }),
+      ({ costly, purge, outage }) => ({
+        ...(outage && lacksOutageReads),
+        ...(costly && { against: [3, repeatedMissReason] }),
+        ...(purge && lacksPurge),
+      }),
     ],
     'pubsub-cache': [
       8,
       'Invalidation keeps the nodes from returning different values for long.',
       ({ costly, purge, network, outage }) => ({
         ...(outage && { ...servesStale, without: { 'no-cluster': staleWithoutCluster } }),
-        ...(purge && network === 'none' && onlyExpires),
+        ...(purge && network === 'none' && lacksPurge),
         // The source can be anything, so this needs no database.
         on: undefined,
         keeps: 'memory',
-        ...(costly && { against: [1, eachPays] }),
+        ...(costly && { against: [1, repeatedMissReason] }),
       }),
     ],
-    redis: [8, 'One copy for all nodes, which survives a deploy, but each read is a round trip.', ({ outage }) => outage && needsSource],
+    redis: [
+      8,
+      'One copy for all nodes, which survives a deploy, but each read is a round trip.',
+      ({ outage }) => outage && lacksOutageReads,
+    ],
     pubsub: [
       8,
       'One node pays for a miss, and all read from memory.',
       ({ costly, purge, outage }) => ({
-        ...(outage && needsSource),
-        ...(purge && onlyExpires),
+        ...(outage && lacksOutageReads),
+        ...(purge && lacksPurge),
         name: 'Memory of each node, filled by broadcast',
         decides: 'nobody',
         late: ['minutes', 'Each node returns its copy until it expires.'],
@@ -76,12 +84,12 @@ export const cache = kindFrom(page, {
       7,
       'A query for each read, but expensive results survive a deploy.',
       ({ costly, purge, outage }) => ({
-        ...(outage && needsSource),
+        ...(outage && lacksOutageReads),
         ...(purge && { unwritten: 'To purge an entry, delete its row: the code only deletes what has expired.' }),
         ...(!costly && { against: [4, 'Reading the copy from a table costs as much as a cheap miss.'] }),
       }),
     ],
-    'hash-ring': [6, 'One copy of each key in the cluster, but most reads are remote calls.', ({ outage }) => outage && needsSource],
+    'hash-ring': [6, 'One copy of each key in the cluster, but most reads are remote calls.', ({ outage }) => outage && lacksOutageReads],
     'delta-crdt': [2, 'Every node stores and synchronises every entry.'],
     ra: [0, 'Consensus is wasted on data that can be recomputed.'],
   },

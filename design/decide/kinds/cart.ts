@@ -1,7 +1,7 @@
 import { kindFrom } from '../option-page';
 import { deltaCrdt } from '../options/delta-crdt';
 import { signedCookie } from '../options/signed-cookie';
-import { oneBrowser, stickyMemory } from '../variants';
+import { cookieScopePenalty, stickyMemory } from '../variants';
 import page from './cart.md';
 
 export const cart = kindFrom(page, {
@@ -38,7 +38,7 @@ export const cart = kindFrom(page, {
       8,
       'Nothing to run, and it survives every deploy. Each browser has its own cart.',
       (answers) => ({
-        ...oneBrowser(answers),
+        ...cookieScopePenalty(answers),
         steps: [
           signedCookie.steps[0],
           'Store only item ids and quantities, and limit their number: a cookie holds 4 KB. Set `max_age`, or it ends with the browser session.',

@@ -1,7 +1,7 @@
 import { fullMeshLimit } from '../../../core/libraries/erlang';
-import type { Difference, Kind, Option } from '../option';
+import type { Kind, Option, OptionOverrides } from '../option';
 import { partisan } from '../options/partisan';
-import { amountOf, grouped } from '../questions';
+import { amountOf, thousandsFormat } from '../questions';
 
 const withTls: Partial<Option> = {
   name: 'Partisan with mutual TLS',
@@ -31,11 +31,11 @@ const withMultiRaft: Partial<Option> = {
 };
 
 /** Partisan is for more nodes than a mesh carries, for networks that others reach, and for several data centres. */
-const byMatrix: Difference = ({ nodes = 0, network, regions }) => {
+const partisanOverrides: OptionOverrides = ({ nodes = 0, network, regions }) => {
   if (network === 'open') return withTls;
   if (regions) return withMultiRaft;
   return nodes > fullMeshLimit
-    ? { why: `At ${amountOf('nodes', nodes)}, each keeps about six links instead of ${grouped.format(nodes - 1)}.` }
+    ? { why: `At ${amountOf('nodes', nodes)}, each keeps about six links instead of ${thousandsFormat.format(nodes - 1)}.` }
     : { against: [5, `With ${amountOf('nodes', nodes)} on a private network, a full mesh is enough, and every library works on it.`] };
 };
 
@@ -71,7 +71,7 @@ export const cluster: Kind = {
           ],
         },
     ],
-    partisan: [9, 'Each node keeps a few links, so hundreds can join.', byMatrix],
+    partisan: [9, 'Each node keeps a few links, so hundreds can join.', partisanOverrides],
     'separate-clusters': [
       8,
       'Simpler than Partisan if the work splits by region or purpose, and no process must call into another cluster.',

@@ -1,25 +1,29 @@
 import type { Option } from '../option';
 import { kindFrom } from '../option-page';
 import { postgres } from '../options/postgres';
-import { asFor } from '../variants';
+import { reuseFromKind } from '../variants';
 import page from './concurrency.md';
 
-const renew = 'Renew the slot every 20 seconds during the work, and stop if the renewal fails.';
-const release = 'Release it when the work ends.';
-const crash = 'The slots of a crashed node stay taken until they expire: a minute.';
+const renewStep = 'Renew the slot every 20 seconds during the work, and stop if the renewal fails.';
+const releaseStep = 'Release it when the work ends.';
+const crashWarning = 'The slots of a crashed node stay taken until they expire: a minute.';
 const unordered = 'It refuses work over the limit, and here that must wait in order.';
-const lapses = { lacks: 'A slot expires unless it is renewed, and here it must last until it is released.' };
-const oban = 'The `limit` of an Oban queue holds for each node. Only Oban Pro has one for the cluster.';
+const lacksIndefiniteHold = { lacks: 'A slot expires unless it is renewed, and here it must last until it is released.' };
+const obanLimitWarning = 'The `limit` of an Oban queue holds for each node. Only Oban Pro has one for the cluster.';
 
-const queue: Partial<Option> = {
+const queueOverrides: Partial<Option> = {
   name: 'Queue for slots in Postgres',
   recipe: 'queue',
   sentence: (it) => `Limit ${it} with a queue in Postgres: the first in line hold the slots, and the rest wait in order.`,
-  steps: ['Call `take/3` before the work, and again every second on `{:error, :waiting}`. The same call renews the slot.', renew, release],
+  steps: [
+    'Call `take/3` before the work, and again every second on `{:error, :waiting}`. The same call renews the slot.',
+    renewStep,
+    releaseStep,
+  ],
   watch: [
     'The queue stores places, not the work: keep work that must survive a deploy in a job or a row.',
     'A waiter that does not call for a minute loses its place. Each call is a transaction: with hundreds of waiters, poll less often.',
-    oban,
+    obanLimitWarning,
   ],
 };
 
@@ -43,32 +47,36 @@ export const concurrency = kindFrom(page, {
       9,
       'One count for all nodes, and slots that nobody releases expire, but each is a round trip.',
       ({ twice, held }) => ({
-        ...(held === 'indefinitely' && lapses),
+        ...(held === 'indefinitely' && lacksIndefiniteHold),
         unordered,
         ...(twice === 'damage' && { against: [2, 'A failover can give out a slot twice.'] }),
-        steps: ['Call the generated `take/3` before the work. The same call renews the slot.', renew, release],
-        watch: [crash, 'Without Redis, `take/3` raises: decide whether the work then runs or is refused.'],
+        steps: ['Call the generated `take/3` before the work. The same call renews the slot.', renewStep, releaseStep],
+        watch: [crashWarning, 'Without Redis, `take/3` raises: decide whether the work then runs or is refused.'],
       }),
     ],
     claim: [
       8,
       'One exact count for all nodes, and slots that nobody releases expire.',
       ({ ordered, held }) => ({
-        ...(held === 'indefinitely' && lapses),
+        ...(held === 'indefinitely' && lacksIndefiniteHold),
         name: 'Slots in Postgres',
         keeps: 'shared',
         held: { moment: 'Each request costs two writes.' },
         most: { writesPerSecond: [500, 'each slot is a transaction under a lock'] },
         partition: postgres.partition,
-        steps: ['Call `take/3` before the work, and refuse it on `{:error, :full}`. The same call renews the slot.', renew, release],
-        watch: [oban],
-        ...(ordered && queue),
+        steps: [
+          'Call `take/3` before the work, and refuse it on `{:error, :full}`. The same call renews the slot.',
+          renewStep,
+          releaseStep,
+        ],
+        watch: [obanLimitWarning],
+        ...(ordered && queueOverrides),
       }),
     ],
     postgres: [
       8,
       'A slot is a row: it lasts through crashes and deploys, with nothing to renew.',
-      asFor('place', { fits: {} }, 'postgres', ({ held }) => ({
+      reuseFromKind('place', { fits: {} }, 'postgres', ({ held }) => ({
         name: 'A row for each holder in Postgres',
         unordered,
         ...(held !== 'indefinitely' && { lacks: 'Nothing frees the slot of a holder that has crashed.' }),

@@ -1,7 +1,8 @@
 import type { Kind, Option } from '../option';
 import type { Answers } from '../questions';
 
-const cached = ({ reads }: Answers): Partial<Option> => (reads === 'seldom' ? { against: [2, 'It caches what is seldom read.'] } : {});
+const rareReadPenalty = ({ reads }: Answers): Partial<Option> =>
+  reads === 'seldom' ? { against: [2, 'It caches what is seldom read.'] } : {};
 
 export const configuration: Kind = {
   text: 'Settings and feature flags',
@@ -12,12 +13,15 @@ export const configuration: Kind = {
   normal: { runs: ['postgres'], nodes: 3, late: 'seconds', reads: 'often' },
   notRedis: 'Each read would be a round trip. For flags, FunWithFlags puts a cache in front of it.',
   fits: {
-    'pubsub-cache': [10, 'Each node reads its own copy; a broadcast invalidates it, and the TTL covers a lost broadcast.', cached],
-    polling: [9, 'No coordination: each node has a copy, and keeps it while the source is down.', cached],
+    'pubsub-cache': [10, 'Each node reads its own copy; a broadcast invalidates it, and the TTL covers a lost broadcast.', rareReadPenalty],
+    polling: [9, 'No coordination: each node has a copy, and keeps it while the source is down.', rareReadPenalty],
     'fun-with-flags': [
       9,
       'A library made for on/off flags, with a cache on each node.',
-      (answers) => ({ ...cached(answers), late: ['seconds', 'A node can return its cached flag until the invalidation arrives.'] }),
+      (answers) => ({
+        ...rareReadPenalty(answers),
+        late: ['seconds', 'A node can return its cached flag until the invalidation arrives.'],
+      }),
     ],
     etcd: [9, 'Made for configuration: nodes watch the keys for changes.'],
     khepri: [8, 'Small, read from memory, and changed in one order on every member, without a database.'],

@@ -1,6 +1,7 @@
-import type { Difference, Kind } from '../option';
+import type { Kind, OptionOverrides } from '../option';
 
-const lastResort: Difference = ({ runs }) => !runs?.includes('embedded') && { against: [2, 'A database has them already.'] };
+const penaltyUnlessEmbedded: OptionOverrides = ({ runs }) =>
+  !runs?.includes('embedded') && { against: [2, 'A database has them already.'] };
 
 export const data: Kind = {
   text: 'Ordinary application data',
@@ -24,8 +25,8 @@ export const data: Kind = {
     'read-replicas': [9, 'Fast reads in every region, but one more thing to run.'],
     shards: [7, 'Only worth it when one primary is full.'],
     'pubsub-cache': [8, 'Frequent reads are served from memory, slightly stale.'],
-    ra: [5, 'Queries, indexes, migrations and backups are yours to build.', lastResort],
-    'raft-groups': [5, 'For more than one group can hold; queries and backups are yours to build.', lastResort],
+    ra: [5, 'Queries, indexes, migrations and backups are yours to build.', penaltyUnlessEmbedded],
+    'raft-groups': [5, 'For more than one group can hold; queries and backups are yours to build.', penaltyUnlessEmbedded],
     mnesia: [2, 'Limited queries, and the minority must restart Mnesia after each partition.'],
     'delta-crdt': [1, 'Every node holds all of it, and of two concurrent changes, one is dropped.'],
   },

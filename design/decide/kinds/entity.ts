@@ -1,5 +1,5 @@
 import { stopsWhenIdle } from '../facts';
-import type { Difference, Option } from '../option';
+import type { Option, OptionOverrides } from '../option';
 import { kindFrom } from '../option-page';
 import { hashRing } from '../options/hash-ring';
 import { localProcess } from '../options/local-process';
@@ -7,22 +7,22 @@ import { syn } from '../options/syn';
 import type { Answers } from '../questions';
 import page from './entity.md';
 
-const stays = ({ lives }: Answers): boolean => lives === 'pinned' || lives === 'on-demand-pinned';
+const isPinnedToNode = ({ lives }: Answers): boolean => lives === 'pinned' || lives === 'on-demand-pinned';
 
-const moves = (answers: Answers): Partial<Option> =>
-  stays(answers) ? { against: [7, 'A node that joins takes over running processes, and their connections break.'] } : {};
+const rebalancingPenalty = (answers: Answers): Partial<Option> =>
+  isPinnedToNode(answers) ? { against: [7, 'A node that joins takes over running processes, and their connections break.'] } : {};
 
-const waits = ({ lives }: Answers): Partial<Option> =>
+const lacksRestart = ({ lives }: Answers): Partial<Option> =>
   lives === 'always' ? { lacks: 'The processes must run without callers, and nothing restarts them when their node is lost.' } : {};
 
-const keeper = 'Give the generated `Keeper` a function that lists the ids that must run: it starts missing ones every five seconds.';
+const keeperStep = 'Give the generated `Keeper` a function that lists the ids that must run: it starts missing ones every five seconds.';
 
 /** Adapts a store-backed option to always-running processes: the keeper replaces the second step, which starts them on demand. */
-function kept({ steps, watch = [], without = {} }: Partial<Option>): Partial<Option> {
+function withKeeperStep({ steps, watch = [], without = {} }: Partial<Option>): Partial<Option> {
   return {
     recipe: 'always',
-    ...(steps && { steps: [steps[0], keeper, steps[2]] }),
-    without: Object.fromEntries(Object.entries(without).map(([absent, option]) => [absent, kept({ watch, ...option })])),
+    ...(steps && { steps: [steps[0], keeperStep, steps[2]] }),
+    without: Object.fromEntries(Object.entries(without).map(([absent, option]) => [absent, withKeeperStep({ watch, ...option })])),
     watch: [
       ...watch.slice(0, 2),
       'The first node to start claims all of them, and the others keep asking: with thousands, give each node a limit.',
@@ -31,18 +31,18 @@ function kept({ steps, watch = [], without = {} }: Partial<Option>): Partial<Opt
 }
 
 /** Whether a replicated registry is enough: every node can hold all names, and callers start the processes. */
-function isSmall({ count = 0, nodes = 0, writesPerSecond = 0, lives }: Answers): boolean {
+function fitsInRegistry({ count = 0, nodes = 0, writesPerSecond = 0, lives }: Answers): boolean {
   return lives !== 'always' && nodes > 1 && nodes <= 30 && count < 100_000 && writesPerSecond <= 1_000;
 }
 
-const onRing: Difference = (answers) => ({
+const hashRingOverrides: OptionOverrides = (answers) => ({
   ...(answers.lives === 'always' && {
     recipe: 'always',
     least: {},
     sentence: (it) => `Spread ${it} with a hash ring, and let each node keep its share running: the others take over when it is lost.`,
-    steps: [hashRing.steps[0], keeper, hashRing.steps[2]],
+    steps: [hashRing.steps[0], keeperStep, hashRing.steps[2]],
   }),
-  ...(isSmall(answers) && {
+  ...(fitsInRegistry(answers) && {
     least: {},
     against: [3, 'Below 100,000 processes a registry is simpler, and moves none of them when a node joins.'],
   }),
@@ -55,10 +55,10 @@ const onRing: Difference = (answers) => ({
         watch: ['The state is in memory, and a deploy loses it.', 'A busy id is one process: monitor its message queue.'],
         sentence: (it) => `Run ${it} under a local \`Registry\` and supervisor. The same code spreads them when more nodes join.`,
       }
-    : moves(answers)),
+    : rebalancingPenalty(answers)),
 });
 
-const inRedis = {
+const redisOverrides = {
   name: 'Plain process, state in Redis',
   keeps: 'disk',
   sentence: (it) => `Run ${it} under a local supervisor, keep the state in Redis, and let a key with an expiry name the owner.`,
@@ -74,7 +74,7 @@ const inRedis = {
   ],
 } satisfies Partial<Option>;
 
-const connections = {
+const pinnedSynOverrides = {
   recipe: 'pinned',
   why: 'Each process stays where it started, and every node finds it.',
   partition: {
@@ -127,12 +127,12 @@ export const entity = kindFrom(page, {
       10,
       'Each node starts the processes that it needs, so nothing is registered across the cluster.',
       (answers) => ({
-        ...waits(answers),
+        ...lacksRestart(answers),
         name: 'Local processes on each node',
         decides: answers.twice === 'damage' && answers.nodes !== 1 ? 'each-side' : 'each-node',
       }),
     ],
-    'hash-ring': [9, 'The caller computes the owner, so no registry is replicated.', onRing],
+    'hash-ring': [9, 'The caller computes the owner, so no registry is replicated.', hashRingOverrides],
     'local-process': [
       8,
       'The row decides who owns the process, so a second one cannot save.',
@@ -140,7 +140,7 @@ export const entity = kindFrom(page, {
         ...(stopsWhenIdle('entity', lives) && {
           watch: [...localProcess.watch, 'A process stops after five idle minutes (`@idle`), and loses what it has not saved.'],
         }),
-        ...(lives === 'always' && kept(localProcess)),
+        ...(lives === 'always' && withKeeperStep(localProcess)),
         ...(lives === 'pinned' && {
           watch: [
             'Call `start/1` where the connection arrives, and stop the process with it. Take the start out of `call/2`: no owner means offline.',
@@ -155,15 +155,15 @@ export const entity = kindFrom(page, {
       8,
       'Each partition has one reader: its node runs the processes, and the next one rebuilds them.',
       (answers) => ({
-        ...moves(answers),
+        ...rebalancingPenalty(answers),
       }),
     ],
     redis: [
       8,
       'The state outlives the nodes, and only its owner can save, but a failover can lose the last saves.',
       ({ lives, twice, runs }) => ({
-        ...inRedis,
-        ...(lives === 'always' && kept(inRedis)),
+        ...redisOverrides,
+        ...(lives === 'always' && withKeeperStep(redisOverrides)),
         ...((twice === 'damage' || !runs?.includes('redis')) && { against: [2, 'A failover of Redis can admit a second owner.'] }),
       }),
     ],
@@ -171,7 +171,7 @@ export const entity = kindFrom(page, {
       6,
       'Every node can list them with their metadata, but nothing stops a second one.',
       (answers) => ({
-        ...waits(answers),
+        ...lacksRestart(answers),
         late: ['seconds', 'Other nodes see a new process only with the next heartbeat.'],
         least: { nodes: [2, 'on one node a local `Registry` is enough'] },
       }),
@@ -192,8 +192,8 @@ export const entity = kindFrom(page, {
       7,
       'Every node looks up names locally, and one of two duplicates is stopped when nodes meet.',
       (answers) => ({
-        ...waits(answers),
-        ...(answers.lives === 'pinned' && connections),
+        ...lacksRestart(answers),
+        ...(answers.lives === 'pinned' && pinnedSynOverrides),
         ...(answers.regions && (answers.count ?? 0) < 100_000 && acrossRegions),
       }),
     ],
@@ -203,7 +203,7 @@ export const entity = kindFrom(page, {
       (answers) => ({
         decides: 'each-side',
         least: { writesPerSecond: [500, 'saving each change is simpler'] },
-        ...waits(answers),
+        ...lacksRestart(answers),
       }),
     ],
     horde: [
@@ -240,8 +240,8 @@ export const entity = kindFrom(page, {
       (answers) => ({
         ...(answers.survives &&
           answers.twice !== 'merges' && { least: { nodes: [2, 'no other node can hold the state during a deploy'] } }),
-        ...waits(answers),
-        ...(stays(answers) && {
+        ...lacksRestart(answers),
+        ...(isPinnedToNode(answers) && {
           against: [7, 'It holds only values, and here callers must reach the process with the connection.'],
         }),
       }),
@@ -250,7 +250,7 @@ export const entity = kindFrom(page, {
       7,
       'A name is visible on every connected node as soon as it is registered, but each registration locks all nodes.',
       (answers) => ({
-        ...waits(answers),
+        ...lacksRestart(answers),
       }),
     ],
   },

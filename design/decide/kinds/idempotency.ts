@@ -1,9 +1,9 @@
 import type { Option } from '../option';
 import { kindFrom } from '../option-page';
-import { redisDecides } from '../variants';
+import { redisAsArbiter } from '../variants';
 import page from './idempotency.md';
 
-const throughJob: Partial<Option> = {
+const externalWorkOverrides: Partial<Option> = {
   why: 'The key commits with a job for the work, so a duplicate starts no second job.',
   against: [2, 'The work itself cannot commit with the key, so a crash can repeat it.'],
   sentence: (it) => `Insert ${it} under a unique index in Postgres, in one transaction with a job that does the outside work.`,
@@ -26,11 +26,11 @@ export const idempotency = kindFrom(page, {
       10,
       'The key commits with the work, so neither a crash nor a second node repeats its writes.',
       ({ external, days }) => ({
-        ...(external && throughJob),
+        ...(external && externalWorkOverrides),
         ...(days !== 30 && { unwritten: `The code keeps keys for 30 days: change that to ${days} in \`@clean\`.` }),
       }),
     ],
-    redis: [9, 'One command claims a key, and it expires by itself. It cannot commit with the work.', redisDecides],
+    redis: [9, 'One command claims a key, and it expires by itself. It cannot commit with the work.', redisAsArbiter],
     'key-value': [8, 'A conditional write lets one request create the key.'],
     ra: [5, 'A quorum lets one request create the key, but expiry and recovery are yours to build.'],
     'delta-crdt': [5, 'It filters later repeats, but two nodes that get one key at once both accept it.', { readEverywhere: true }],

@@ -1,6 +1,6 @@
 import { kindFrom } from '../option-page';
 import { postgres } from '../options/postgres';
-import { durableRedis, expires, needsManyGroups } from '../variants';
+import { durableRedis, lacksPermanentHold, multiRaftPenalty } from '../variants';
 import page from './inventory.md';
 
 export const inventory = kindFrom(page, {
@@ -28,11 +28,11 @@ export const inventory = kindFrom(page, {
       ({ held }) => ({
         held: { moment: 'An immediate sale needs no reservation.' },
         partition: postgres.partition,
-        ...(held === 'indefinitely' && expires),
+        ...(held === 'indefinitely' && lacksPermanentHold),
       }),
     ],
     ra: [9, 'One replicated log orders all reservations, so the last unit is sold once.'],
-    'raft-groups': [8, 'As safe as one Raft group, but only worth it when one leader cannot keep up.', needsManyGroups],
+    'raft-groups': [8, 'As safe as one Raft group, but only worth it when one leader cannot keep up.', multiRaftPenalty],
     shards: [7, 'Each database sells its own items: only worth it when one primary cannot keep up.'],
     'key-value': [8, 'A conditional write rejects a sale without stock, one item at a time.'],
     khepri: [6, 'A transaction can check and decrement, but retries and reservations are yours to build.'],

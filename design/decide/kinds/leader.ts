@@ -2,14 +2,14 @@ import { fullMeshLimit } from '../../../core/libraries/erlang';
 import type { Option } from '../option';
 import { kindFrom } from '../option-page';
 import type { Answers } from '../questions';
-import { etcdLease, redisDecides, redisLease, storeLease } from '../variants';
+import { etcdLease, redisAsArbiter, redisLease, storeLease } from '../variants';
 import page from './leader.md';
 
 /** A leader role has no data to lose in a deploy: another node takes over. */
-const moves = { keeps: 'shared' } as const;
+const statelessRole = { keeps: 'shared' } as const;
 
 /** Marks a lock as overkill for harmless duplicates, but only if the nodes could fill the role without it. */
-const excess = ({ network, alone, nodes = 3 }: Answers, does: string): Partial<Option> =>
+const overkillIfHarmless = ({ network, alone, nodes = 3 }: Answers, does: string): Partial<Option> =>
   alone || (network === 'private' && nodes <= fullMeshLimit) ? { harmless: `It ${does} to prevent duplicates that do no harm.` } : {};
 
 const canElect = ({ runs = [], nodes }: Answers): boolean => nodes !== 1 && runs.some((one) => one !== 'embedded' && one !== 'kafka');
@@ -24,30 +24,34 @@ export const leader = kindFrom(page, {
   obvious: ['global', 'horde'],
   background: true,
   fits: {
-    'every-node': [10, 'Each node can do the work itself, so no election is needed.', moves],
+    'every-node': [10, 'Each node can do the work itself, so no election is needed.', statelessRole],
     'postgres-lock': [
       10,
       'The database grants one lock, without a quorum of your nodes.',
-      (answers) => excess(answers, 'holds a connection'),
+      (answers) => overkillIfHarmless(answers, 'holds a connection'),
     ],
-    etcd: [9, 'It is made for leases with a fencing token.', (answers) => ({ ...etcdLease, ...excess(answers, 'renews a lease') })],
+    etcd: [
+      9,
+      'It is made for leases with a fencing token.',
+      (answers) => ({ ...etcdLease, ...overkillIfHarmless(answers, 'renews a lease') }),
+    ],
     ra: [8, 'A quorum grants the role, with a fencing token that stops a former holder.'],
     oban: [6, 'If Oban is there, `Oban.Peer.leader?/0` says which node leads, as of its last election.'],
     'key-value': [
       8,
       'A key with an owner and an expiry, written only if it is free or has expired.',
-      (answers) => ({ ...storeLease, ...excess(answers, 'takes a lease') }),
+      (answers) => ({ ...storeLease, ...overkillIfHarmless(answers, 'takes a lease') }),
     ],
     global: [
       7,
       'Part of OTP, but one holder on each side of a partition.',
-      { ...moves, most: { nodes: [fullMeshLimit, 'each registration locks every node'] } },
+      { ...statelessRole, most: { nodes: [fullMeshLimit, 'each registration locks every node'] } },
     ],
     'one-instance': [
       7,
       'Nothing to elect and nothing to connect; there is no standby while it restarts.',
       (answers) => ({
-        ...moves,
+        ...statelessRole,
         ...(canElect(answers) && { against: [2, 'No other node takes over, although what you run can elect one.'] }),
       }),
     ],
@@ -61,9 +65,9 @@ export const leader = kindFrom(page, {
           'Let that child start quickly: the lease is not renewed meanwhile.',
           'Make its work safe to interrupt: a failed renewal stops it.',
         ],
-        ...redisDecides(answers),
+        ...redisAsArbiter(answers),
       }),
     ],
-    horde: [4, 'One on each side of a partition, with more to set up than `:global`.', moves],
+    horde: [4, 'One on each side of a partition, with more to set up than `:global`.', statelessRole],
   },
 });

@@ -2,11 +2,11 @@ import { fullMeshLimit } from '../../../core/libraries/erlang';
 import type { Option } from '../option';
 import { kindFrom } from '../option-page';
 import type { Answers } from '../questions';
-import { asFor, etcdLease, redisDecides, redisLease, storeLease } from '../variants';
+import { etcdLease, redisAsArbiter, redisLease, reuseFromKind, storeLease } from '../variants';
 import page from './lock.md';
 import { place } from './place';
 
-const forJob: Partial<Option> = {
+const heldByJobOverrides: Partial<Option> = {
   recipe: 'long',
   why: 'Others wait for it, and a crash frees it: nothing has to be renewed.',
   sentence: () => 'Take an advisory lock in Postgres for each key, on a connection that its holder keeps until it ends.',
@@ -22,32 +22,32 @@ const forJob: Partial<Option> = {
   ],
 };
 
-const forProcess = ({ count = 0 }: Answers): Partial<Option> => ({
-  ...forJob,
+const heldByProcessOverrides = ({ count = 0 }: Answers): Partial<Option> => ({
+  ...heldByJobOverrides,
   ...(count > 100 && { against: [5, 'Each key keeps a connection open, and here there are more than a hundred.'] }),
 });
 
-const untilLeft: Partial<Option> = {
+const indefiniteClaimOverrides: Partial<Option> = {
   why: 'It lasts for as long as it is renewed, so a crash frees it. For a seat that never expires, use the kind `place`.',
 };
 
 const outlastsCall = ({ held }: Answers): boolean => held !== 'moment' && held !== 'job' && held !== 'process';
 
 /** Marks a call-scoped lock as insufficient if the key must be held across requests. */
-const withinCall = (answers: Answers): Partial<Option> =>
+const callScopedLock = (answers: Answers): Partial<Option> =>
   outlastsCall(answers) ? { lacks: 'The lock ends with the call that took it, and here it is held across requests.' } : {};
 
 /** A transaction-scoped lock writes no row, so it handles at least the load of the `claim` option. */
-const inTransaction = (answers: Answers): Partial<Option> => ({
-  ...withinCall(answers),
+const transactionScopedLock = (answers: Answers): Partial<Option> => ({
+  ...callScopedLock(answers),
   most: { writesPerSecond: [10_000, 'each grant is a transaction on one primary'] },
 });
 
 /** Overrides for options that serialize a key's work through one worker, and so cannot hold the key beyond one call. */
-const inTurn = (answers: Answers): Partial<Option> =>
-  answers.held === 'process' ? { lacks: 'It runs pieces of work in turn, and here a process keeps the key.' } : withinCall(answers);
+const serializedByWorker = (answers: Answers): Partial<Option> =>
+  answers.held === 'process' ? { lacks: 'It runs pieces of work in turn, and here a process keeps the key.' } : callScopedLock(answers);
 
-const renewed: Partial<Option> = {
+const renewableLeaseOverrides: Partial<Option> = {
   recipe: 'renewed',
   steps: [
     'Take a free key in one atomic step, with an expiry and a token that the holder keeps.',
@@ -57,8 +57,8 @@ const renewed: Partial<Option> = {
 };
 
 /** Overrides for lease-based locks. A lease could outlast a call, but the generated code does not support that. */
-function leased(answers: Answers, isRenewed: boolean): Partial<Option> {
-  if (outlastsCall(answers) || (answers.held === 'process' && !isRenewed)) return renewed;
+function leaseOverrides(answers: Answers, isRenewed: boolean): Partial<Option> {
+  if (outlastsCall(answers) || (answers.held === 'process' && !isRenewed)) return renewableLeaseOverrides;
   return answers.held === 'job' && !isRenewed
     ? {
         unwritten:
@@ -86,17 +86,22 @@ export const lock = kindFrom(page, {
     'postgres-lock': [
       10,
       'The lock ends with the transaction, also when the node dies, and keys do not wait for each other.',
-      (answers) => (answers.held === 'process' ? forProcess(answers) : answers.held === 'job' ? forJob : inTransaction(answers)),
+      (answers) =>
+        answers.held === 'process'
+          ? heldByProcessOverrides(answers)
+          : answers.held === 'job'
+            ? heldByJobOverrides
+            : transactionScopedLock(answers),
     ],
     claim: [
       10,
       'It outlives requests and deploys, and expires when its holder is gone.',
-      ({ held }) => held === 'indefinitely' && untilLeft,
+      ({ held }) => held === 'indefinitely' && indefiniteClaimOverrides,
     ],
     postgres: [
       8,
       'A row names the holder until it is deleted.',
-      asFor('place', place, 'postgres', {
+      reuseFromKind('place', place, 'postgres', {
         name: 'A row for each holder in Postgres',
         sentence: () => 'Keep a row for the holder of each key in Postgres, as a room with one place, and delete it when they leave.',
         lacks: 'Nothing frees the key of a holder that has crashed.',
@@ -105,26 +110,30 @@ export const lock = kindFrom(page, {
     etcd: [
       9,
       'A key with a lease for each, and its revision as a fencing token.',
-      (answers) => ({ ...etcdLease, ...leased(answers, true) }),
+      (answers) => ({ ...etcdLease, ...leaseOverrides(answers, true) }),
     ],
     'key-value': [
       8,
       'The item has an owner and an expiry, and a conditional write rejects the second holder.',
-      (answers) => ({ ...storeLease, ...leased(answers, false) }),
+      (answers) => ({ ...storeLease, ...leaseOverrides(answers, false) }),
     ],
-    log: [8, 'Commands for one key share a partition, which one node reads at a time.', inTurn],
-    ra: [8, 'It needs no other service, and a fencing token lets a resource reject a stale holder.', (answers) => leased(answers, false)],
-    'hash-ring': [7, 'One process for each key orders the work, but a partition or a deploy can make two.', inTurn],
+    log: [8, 'Commands for one key share a partition, which one node reads at a time.', serializedByWorker],
+    ra: [
+      8,
+      'It needs no other service, and a fencing token lets a resource reject a stale holder.',
+      (answers) => leaseOverrides(answers, false),
+    ],
+    'hash-ring': [7, 'One process for each key orders the work, but a partition or a deploy can make two.', serializedByWorker],
     redis: [
       9,
       'One command takes a key, and it expires by itself, but a failover can grant it twice.',
-      (answers) => ({ ...redisLease, ...leased(answers, true), ...redisDecides(answers) }),
+      (answers) => ({ ...redisLease, ...leaseOverrides(answers, true), ...redisAsArbiter(answers) }),
     ],
     global: [
       8,
       '`:global.trans/4` is part of OTP and needs no service, but each side of a partition has its own lock.',
       (answers) => ({
-        ...withinCall(answers),
+        ...callScopedLock(answers),
         // A lock has no data to lose at a deploy, and works on one node too.
         keeps: 'shared',
         least: {},

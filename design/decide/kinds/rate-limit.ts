@@ -3,10 +3,10 @@ import { kindFrom } from '../option-page';
 import type { Answers } from '../questions';
 import page from './rate-limit.md';
 
-const rough = ({ twice }: Answers): Partial<Option> =>
+const approximateCountPenalty = ({ twice }: Answers): Partial<Option> =>
   twice === 'damage' ? { against: [5, 'A burst or a restart lets too many pass.'] } : {};
 
-const writesEach = 'Each request is a write, for a count that may be approximate.';
+const writePerRequestReason = 'Each request is a write, for a count that may be approximate.';
 
 export const rateLimit = kindFrom(page, {
   detail: 'A maximum number of requests per client and minute.',
@@ -29,7 +29,7 @@ export const rateLimit = kindFrom(page, {
       9,
       'No request waits, but the limit is approximate: in a burst, each node may allow all of it.',
       (answers) => ({
-        ...rough(answers),
+        ...approximateCountPenalty(answers),
         name: 'A counter on each node, broadcast to the others',
         late: ['seconds', 'A client can pass the limit for a second.'],
         most: {
@@ -38,7 +38,7 @@ export const rateLimit = kindFrom(page, {
         },
       }),
     ],
-    'share-per-node': [9, 'Near enough behind an even load balancer, and no request waits.', rough],
+    'share-per-node': [9, 'Near enough behind an even load balancer, and no request waits.', approximateCountPenalty],
     'hash-ring': [6, 'One owner counts each client, and each request asks it.'],
     'delta-crdt': [4, 'The sum arrives after the requests that it should have stopped.'],
     postgres: [
@@ -46,8 +46,10 @@ export const rateLimit = kindFrom(page, {
       'The count stays exact, across nodes and deploys.',
       ({ twice, survives, late }) => ({
         most: { writesPerSecond: [5_000, 'each request is a write to one primary'] },
-        ...(twice !== 'damage' && late !== 'now' && (twice === 'harmless' || late === 'minutes') && { against: [2, writesEach] }),
-        ...(twice !== 'damage' && !survives && { against: [5, writesEach] }),
+        ...(twice !== 'damage' &&
+          late !== 'now' &&
+          (twice === 'harmless' || late === 'minutes') && { against: [2, writePerRequestReason] }),
+        ...(twice !== 'damage' && !survives && { against: [5, writePerRequestReason] }),
       }),
     ],
     batches: [

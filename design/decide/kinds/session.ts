@@ -1,7 +1,8 @@
-import type { Difference, Kind } from '../option';
-import { oneBrowser, stickyMemory } from '../variants';
+import type { Kind, OptionOverrides } from '../option';
+import { cookieScopePenalty, stickyMemory } from '../variants';
 
-const stored: Difference = ({ anonymous }) => anonymous && { against: [3, 'Every visitor and crawler would cost a write.'] };
+const anonymousWritePenalty: OptionOverrides = ({ anonymous }) =>
+  anonymous && { against: [3, 'Every visitor and crawler would cost a write.'] };
 
 export const session: Kind = {
   text: 'Login or visitor session',
@@ -12,20 +13,20 @@ export const session: Kind = {
   normal: { runs: ['postgres'], anonymous: false, shared: false, regions: false },
   implied: ({ lives, offline, twice }) => ({ shared: lives === 'always' || offline === true || twice === 'merges' }),
   fits: {
-    'session-rows': [9, 'A revoked login fails its next request, on every node.', stored],
+    'session-rows': [9, 'A revoked login fails its next request, on every node.', anonymousWritePenalty],
     'signed-cookie': [
       8,
       'Every request carries its session, so no node stores it.',
       (answers) => ({
-        ...oneBrowser(answers),
+        ...cookieScopePenalty(answers),
         ...(answers.anonymous && {
           sentence: (it) =>
             `Keep ${it} in a signed cookie. Store a token on the server only for those who log in, so that it can be revoked.`,
         }),
       }),
     ],
-    'key-value': [8, 'Every node reaches it, and it survives a deploy.', stored],
-    redis: [7, 'Every node reaches it, and a failover can lose the latest logins and logouts.', stored],
+    'key-value': [8, 'Every node reaches it, and it survives a deploy.', anonymousWritePenalty],
+    redis: [7, 'Every node reaches it, and a failover can lose the latest logins and logouts.', anonymousWritePenalty],
     'local-cache': [4, 'Only one node knows a session, and a deploy logs everybody out.', stickyMemory],
     'delta-crdt': [
       7,

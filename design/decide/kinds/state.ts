@@ -1,5 +1,5 @@
 import type { Kind } from '../option';
-import { needsManyGroups } from '../variants';
+import { multiRaftPenalty } from '../variants';
 
 export const state: Kind = {
   text: 'Replicated state: Raft or a CRDT?',
@@ -17,7 +17,7 @@ export const state: Kind = {
     etcd: [8, 'Compare-and-swap on a Raft cluster outside of your nodes, for small state.'],
     'key-value': [8, 'The store orders the writes to each key, and rejects one that is based on a stale version.'],
     khepri: [8, 'Raft with a ready-made key-value tree, in place of your own state machine.'],
-    'raft-groups': [7, 'Each group orders its own keys: for more data or writes than one group handles.', needsManyGroups],
+    'raft-groups': [7, 'Each group orders its own keys: for more data or writes than one group handles.', multiRaftPenalty],
     'ring-copies': [6, 'Three replicas per key scale further than a CRDT, but one of two concurrent writes is dropped.'],
     mnesia: [3, 'After each partition, the minority must restart Mnesia and reload its tables.'],
   },

@@ -1,10 +1,10 @@
 /** Checks the run of a scenario file. Such a file declares no specific guarantee, so every anomaly is a failure. */
 
 import { seconds } from '../../../core/text/words';
-import { copies, describeFaults, describeValues, type Finding, place, sentences } from '../checks';
+import { type CheckResult, describeFaults, describeValues, finalReplicas, joinSentences, nodeAndTime } from '../checks';
 import { listOf } from '../describe';
 import type { Frame, NodeName, Operation, Scenario, Trace } from '../types';
-import { type Fate, historyOf } from './history';
+import { historyOf, type WriteFate } from './history';
 
 /** A period in which several nodes each acted as the only leader or holder. */
 export interface Overlap {
@@ -35,19 +35,19 @@ export function overlapsOf({ frames, until }: Trace): readonly Overlap[] {
   return overlaps;
 }
 
-export function checkKeys(scenario: Scenario, trace: Trace): Finding {
+export function checkKeys(scenario: Scenario, trace: Trace): CheckResult {
   const { fates, stale } = historyOf(scenario, trace);
   const confirmed = trace.operations.filter(({ outcome }) => outcome === 'yes');
-  const withFate = (fate: Fate): readonly Operation[] => confirmed.filter(({ id }) => fates.get(id) === fate);
-  const cite = (operation: Operation): string => `“${operation.request.text}” (${place(operation)})`;
+  const withFate = (fate: WriteFate): readonly Operation[] => confirmed.filter(({ id }) => fates.get(id) === fate);
+  const cite = (operation: Operation): string => `“${operation.request.text}” (${nodeAndTime(operation)})`;
   const ending = ({ request: { key } }: Operation): string =>
-    `at the end ${describeValues(copies(trace), ({ data }) => (Object.hasOwn(data, key) ? `${key} = ${data[key]}` : `no ${key}`))}`;
+    `at the end ${describeValues(finalReplicas(trace), ({ data }) => (Object.hasOwn(data, key) ? `${key} = ${data[key]}` : `no ${key}`))}`;
   const { cut, nodes: last } = trace.frames.at(-1) as Frame;
   const isSettled = cut.length === 0 && !last.some(({ frozen }) => frozen);
-  const anomalies: readonly Required<Finding>[] = [
+  const anomalies: readonly Required<CheckResult>[] = [
     ...withFate('lost').map((write) => ({
       failure: `A confirmed write to ${write.request.key} was lost.`,
-      facts: sentences(`${cite(write)} was confirmed, but ${ending(write)}.`, describeFaults(trace, write.request.at)),
+      facts: joinSentences(`${cite(write)} was confirmed, but ${ending(write)}.`, describeFaults(trace, write.request.at)),
     })),
     ...(isSettled ? withFate('divergent') : []).map((write) => ({
       failure: `The copies of ${write.request.key} have diverged.`,
@@ -55,7 +55,7 @@ export function checkKeys(scenario: Scenario, trace: Trace): Finding {
     })),
     ...stale.map(({ read, missed }) => ({
       failure: `${read.request.node} returned a stale value of ${read.request.key}.`,
-      facts: sentences(
+      facts: joinSentences(
         `${cite(read)} returned ${read.value} and missed the confirmed ${cite(missed)}.`,
         describeFaults(trace, read.request.at),
       ),
@@ -68,11 +68,11 @@ export function checkKeys(scenario: Scenario, trace: Trace): Finding {
   const [first] = anomalies;
   if (first) {
     const more = anomalies.length > 3 ? `And ${anomalies.length - 3} more.` : '';
-    return { failure: first.failure, facts: sentences(...anomalies.slice(0, 3).map(({ facts }) => facts), more) };
+    return { failure: first.failure, facts: joinSentences(...anomalies.slice(0, 3).map(({ facts }) => facts), more) };
   }
   const reads = confirmed.filter(({ request }) => request.do === 'read').length;
   const keys = new Map(trace.operations.map((operation) => [operation.request.key, operation]));
   const endings = [...keys.values()].slice(0, 3).map((operation) => `A${ending(operation).slice(1)}.`);
   const counts = `Writes confirmed: ${confirmed.length - reads}. Reads answered: ${reads}. Requests failed: ${trace.operations.length - confirmed.length}.`;
-  return { facts: sentences(counts, ...endings) };
+  return { facts: joinSentences(counts, ...endings) };
 }

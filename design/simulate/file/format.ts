@@ -1,5 +1,5 @@
 /** Converts between the scenario file format (a protocol with plain keys and values) and the engine's scenario. */
-import { endAfter, type Fault, isRequest, longestRun, type NodeName, type Request, type Scenario } from '../types';
+import { endAfter, type Fault, isRequest, maxRunMs, type NodeName, type Request, type Scenario } from '../types';
 import { fileKind } from './protocols';
 
 export type FileRequest = { readonly at: number; readonly node: NodeName; readonly key: string } & (
@@ -16,7 +16,7 @@ export interface ScenarioFile extends Omit<Scenario, 'kind' | 'way' | 'story' | 
 }
 
 export function fromFile({ protocol, steps, ...rest }: ScenarioFile): Scenario {
-  const { seed = 1, until = Math.min(longestRun, endAfter(steps)) } = rest;
+  const { seed = 1, until = Math.min(maxRunMs, endAfter(steps)) } = rest;
   return { kind: fileKind, way: protocol, ...rest, seed, until, steps: steps.map((step) => ('key' in step ? toRequest(step) : step)) };
 }
 

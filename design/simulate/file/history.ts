@@ -14,11 +14,11 @@ import { type FileProtocol, protocols } from './protocols';
  * `kept`: in effect, or replaced by a write that had seen it. `merged`: in effect beside a concurrent write. `divergent`: in effect in some
  * copies only. `lost`: confirmed, and in no copy. `absent`: never confirmed, and in no copy.
  */
-export type Fate = 'kept' | 'merged' | 'divergent' | 'lost' | 'absent';
+export type WriteFate = 'kept' | 'merged' | 'divergent' | 'lost' | 'absent';
 
 export interface History {
   /** The fate of each write, by operation id. */
-  readonly fates: ReadonlyMap<number, Fate>;
+  readonly fates: ReadonlyMap<number, WriteFate>;
   /** Reads that missed a write that was confirmed before they began. */
   readonly stale: readonly { readonly read: Operation; readonly missed: Operation }[];
 }
@@ -30,7 +30,7 @@ export function historyOf(scenario: Scenario, { until, operations }: Trace): His
     step.do === 'put' || step.do === 'add' ? { ...step, do: 'add' as const, value: String(1n << BigInt(ordered.indexOf(step) + 1)) } : step,
   );
   const { frames, operations: results } = (protocols[scenario.way] as FileProtocol).way.run({ ...scenario, steps, until });
-  const resultOf = ({ id }: Operation): bigint => setOf(results[id - 1]?.value);
+  const resultOf = ({ id }: Operation): bigint => writeSetOf(results[id - 1]?.value);
   const writes = operations.filter(({ request }) => request.do !== 'read');
   const removes = writes.filter(({ request, outcome }) => request.do === 'remove' && outcome === 'yes');
 
@@ -42,15 +42,15 @@ export function historyOf(scenario: Scenario, { until, operations }: Trace): His
       : has(value, write) || removes.some((remove) => has(resultOf(remove), write));
 
   const seenBy = ({ request: { node, key }, answeredAt }: Operation): bigint =>
-    setOf(frameAt(frames, answeredAt).nodes.find(({ name }) => name === node)?.data?.[key]);
+    writeSetOf(frameAt(frames, answeredAt).nodes.find(({ name }) => name === node)?.data?.[key]);
   const seen = new Map(scenario.way === 'counter' ? writes.map((write) => [write, seenBy(write)]) : []);
   const areConcurrent = (a: Operation, b: Operation): boolean => !has(seen.get(a) ?? -1n, b) && !has(seen.get(b) ?? -1n, a);
 
   const byMajority = scenario.way === 'raft' || scenario.options?.majority === 'true';
   const copies = lastCopies(frames, byMajority);
 
-  function fateOf(write: Operation): Fate {
-    const having = copies.map((data) => setOf(data[write.request.key])).filter((value) => reflects(value, write));
+  function fateOf(write: Operation): WriteFate {
+    const having = copies.map((data) => writeSetOf(data[write.request.key])).filter((value) => reflects(value, write));
     const applied = write.outcome === 'yes';
     if (having.length === 0 || (write.request.do === 'remove' && !applied)) return applied ? 'lost' : 'absent';
     // Raft applies an entry only once a majority has it, so one copy is proof.
@@ -82,7 +82,7 @@ function lastCopies(frames: readonly Frame[], durable: boolean): readonly Readon
   return [...latest.values()].map(({ data = {} }) => data);
 }
 
-function setOf(value: unknown): bigint {
+function writeSetOf(value: unknown): bigint {
   return typeof value === 'string' && /^\d+$/.test(value) ? BigInt(value) : 0n;
 }
 

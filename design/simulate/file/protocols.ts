@@ -1,4 +1,6 @@
 /** The protocols that a scenario file can name, each wrapped for the engine. */
+
+import { defineModel, type SimulationModel } from '../models';
 import type { Options, Protocol } from '../protocol';
 import { deltaCrdt } from '../protocols/delta-crdt';
 import { election } from '../protocols/election';
@@ -7,13 +9,12 @@ import { raft } from '../protocols/raft';
 import { register } from '../protocols/register';
 import { singleton } from '../protocols/singleton';
 import { nodeNames, type Step } from '../types';
-import { type Way, way } from '../ways';
 
 /** The `kind` of scenarios loaded from a file, whose clients use plain keys and values. */
 export const fileKind = 'keys';
 
 export interface FileProtocol {
-  readonly way: Way;
+  readonly way: SimulationModel;
   readonly requests: readonly string[];
   /** The values of each option, the default first. */
   readonly options: Readonly<Record<string, readonly string[]>>;
@@ -33,8 +34,8 @@ function define<Message, Disk>(
   { title, about, requests, options, fixed, lossy }: Definition,
 ): FileProtocol {
   const defaults = Object.fromEntries(Object.entries(options).map(([name, [first = '']]) => [name, first]));
-  const { run, ...rest } = way(protocol, { title, about, kinds: [fileKind], options: { ...defaults, ...fixed } });
-  const runFile: Way['run'] = (plan) =>
+  const { run, ...rest } = defineModel(protocol, { title, about, kinds: [fileKind], options: { ...defaults, ...fixed } });
+  const runFile: SimulationModel['run'] = (plan) =>
     run({
       ...plan,
       detailed: true,

@@ -1,10 +1,10 @@
 /** The JSON output for a scenario file or a preset. Scripts read it, so its fields are stable. */
-import { copies } from '../checks';
+import { finalReplicas } from '../checks';
 import { isBlocked, sidesOf } from '../links';
 import type { Frame, NodeName, NodeView, Operation, Scenario, Trace } from '../types';
 import { overlapsOf } from './check';
 import { toFile, toFileRequest } from './format';
-import { type Fate, historyOf } from './history';
+import { historyOf, type WriteFate } from './history';
 
 type Outcome = 'accepted' | 'refused' | 'unknown';
 
@@ -23,7 +23,7 @@ export function reportOf(scenario: Scenario, trace: Trace) {
       fate: fates.get(id),
     };
   });
-  const idsOf = (wanted: Outcome, ...ofFates: readonly Fate[]): readonly number[] =>
+  const idsOf = (wanted: Outcome, ...ofFates: readonly WriteFate[]): readonly number[] =>
     operations.filter(({ outcome, fate }) => outcome === wanted && fate && ofFates.includes(fate)).map(({ id }) => id);
   return {
     scenario: toFile(scenario),
@@ -67,7 +67,7 @@ function nodeOf({ name, up, frozen, role, active, data, clock, details }: NodeVi
 }
 
 function convergenceOf(trace: Trace) {
-  const nodes = copies(trace);
+  const nodes = finalReplicas(trace);
   const differing = [...new Set(nodes.flatMap(({ data }) => Object.keys(data)))]
     .sort()
     .filter((key) => new Set(nodes.map(({ data }) => data[key])).size > 1)

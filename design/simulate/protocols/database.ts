@@ -6,7 +6,7 @@ export type DatabaseMessage =
   { readonly type: 'changed'; readonly values: ReadonlyMap<string, string> } | { readonly type: 'refresh' };
 
 /** How often a node refreshes its cache, in milliseconds. */
-const expiry = 2000;
+const refreshIntervalMs = 2000;
 
 /** With `reads: copy`, nodes read from a local cache, which is updated by broadcast and refreshed periodically. */
 export const database: Protocol<DatabaseMessage, ReadonlyMap<string, string>> = {
@@ -26,9 +26,9 @@ export const database: Protocol<DatabaseMessage, ReadonlyMap<string, string>> = 
       };
     }
     if (reads === 'copy') {
-      host.after(host.random(1, expiry), function refresh() {
+      host.after(host.random(1, refreshIntervalMs), function refresh() {
         host.send(db, { type: 'refresh' });
-        host.after(expiry, refresh);
+        host.after(refreshIntervalMs, refresh);
       });
     }
     return {

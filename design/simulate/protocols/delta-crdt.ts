@@ -1,5 +1,5 @@
 /** A map as `delta_crdt` keeps it: every node answers from its own copy, and the copies are joined every 200 ms. */
-import { apply, type Host, type Pending, type Protocol, sum } from '../protocol';
+import { apply, type Host, type PendingRequest, type Protocol, sum } from '../protocol';
 import { type AwLwwMap, emptyMap, join, put, read, remove, toMap } from './aw-lww-map';
 
 const syncInterval = 200;
@@ -15,7 +15,7 @@ export function keepSyncing<Message>(host: Host<Message>, interval: number, node
   });
 }
 
-export function others({ self, size }: Pick<Host<never>, 'self' | 'size'>): readonly number[] {
+export function otherNodes({ self, size }: Pick<Host<never>, 'self' | 'size'>): readonly number[] {
   return Array.from({ length: size }, (_, node) => node).filter((node) => node !== self);
 }
 
@@ -29,7 +29,7 @@ export const deltaCrdt: Protocol<AwLwwMap> = {
   start(host, { neighbours, keys = 'per-boot', clock }) {
     // Like the library, pick a new random replica id at each start.
     const replica = `${host.name(host.self)}/${host.random(1, 1_000_000_000)}`;
-    const targets = others(host).filter((node) => neighbours !== 'one-way' || node > host.self);
+    const targets = otherNodes(host).filter((node) => neighbours !== 'one-way' || node > host.self);
     const counterSuffix = keys === 'one' ? '' : `${separator}${keys === 'per-node' ? host.name(host.self) : replica}`;
     let map = emptyMap;
     keepSyncing(host, syncInterval, targets, () => map);
@@ -44,7 +44,7 @@ export const deltaCrdt: Protocol<AwLwwMap> = {
       return sums;
     }
 
-    function request(request: Pending): void {
+    function request(request: PendingRequest): void {
       const key = request.do === 'add' ? request.key + counterSuffix : request.key;
       const own = new Map([[key, read(map, key)]].filter((entry): entry is [string, string] => entry[1] !== undefined));
       const refusal = apply(own, { ...request, key });

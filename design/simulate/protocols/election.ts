@@ -1,7 +1,7 @@
 /** A naive election: the first visible node leads if it sees enough nodes. It responds to clients before it replicates. */
 import { isMajority, type Protocol, serve } from '../protocol';
 
-const mayLead: Readonly<Record<string, (visible: number, size: number) => boolean>> = {
+const quorumRules: Readonly<Record<string, (visible: number, size: number) => boolean>> = {
   none: () => true,
   half: (visible, size) => visible >= Math.floor(size / 2),
   configured: isMajority,
@@ -16,7 +16,7 @@ export const election: Protocol<ReadonlyMap<string, string>> = {
 
     function leader(): number | undefined {
       const visible = [self, ...host.connected()];
-      return mayLead[quorum]?.(visible.length, size) ? Math.min(...visible) : undefined;
+      return quorumRules[quorum]?.(visible.length, size) ? Math.min(...visible) : undefined;
     }
 
     let leads = leader() === self;

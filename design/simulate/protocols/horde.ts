@@ -4,7 +4,7 @@
  */
 import { isMajority, type Protocol } from '../protocol';
 import { type AwLwwMap, emptyMap, join, put, read, remove, toMap } from './aw-lww-map';
-import { keepSyncing, others } from './delta-crdt';
+import { keepSyncing, otherNodes } from './delta-crdt';
 
 const syncInterval = 300;
 
@@ -22,12 +22,12 @@ export const horde: Protocol<AwLwwMap> = {
     const running = new Set<string>();
     const unregistered = new Set<string>();
     let registry = emptyMap;
-    keepSyncing(host, syncInterval, others(host), () => registry);
+    keepSyncing(host, syncInterval, otherNodes(host), () => registry);
 
     const alive = (): readonly number[] => [self, ...host.connected()].sort((a, b) => a - b);
 
     function mayStart(): boolean {
-      return distribution !== 'quorum' || hordeHasQuorum(alive(), members === 'auto' ? alive() : [self, ...others(host)]);
+      return distribution !== 'quorum' || hordeHasQuorum(alive(), members === 'auto' ? alive() : [self, ...otherNodes(host)]);
     }
 
     /** Starts and registers a process. The timestamp models which of two pids is newer. */

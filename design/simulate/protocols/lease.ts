@@ -1,5 +1,5 @@
 /** Models a lease stored as a database row with an expiry time. Each node checks the expiry against its own wall clock. */
-import type { Pending, Protocol } from '../protocol';
+import type { PendingRequest, Protocol } from '../protocol';
 
 const duration = 3000;
 
@@ -10,7 +10,7 @@ interface Lock {
 
 /** A request, with the wall-clock time of the node that sent it. The database echoes it to grant the lease. */
 interface Claim {
-  readonly request: Pending;
+  readonly request: PendingRequest;
   readonly now: number;
 }
 

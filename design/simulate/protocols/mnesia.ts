@@ -2,7 +2,7 @@
  * A Mnesia table with a disc copy on every node. A transaction commits on all copies that are reachable. Nodes that lost each other stay apart
  * after a partition until one of them is restarted, and loads the table of the others.
  */
-import { isMajority, type Pending, type Protocol, serve } from '../protocol';
+import { isMajority, type PendingRequest, type Protocol, serve } from '../protocol';
 
 type Values = ReadonlyMap<string, string>;
 
@@ -21,7 +21,7 @@ interface MnesiaDisk {
 }
 
 /** How long a starting node looks for running ones before it loads its own copy. */
-const patience = 300;
+const peerWaitMs = 300;
 
 /** `majority: true` is the table property of this name. */
 export const mnesia: Protocol<MnesiaMessage, MnesiaDisk> = {
@@ -31,12 +31,12 @@ export const mnesia: Protocol<MnesiaMessage, MnesiaDisk> = {
     const downs = new Set(disk?.downs);
     /** The nodes that share this table; empty until it is loaded. */
     const together = new Set(host.first ? [self, ...host.connected()] : []);
-    const queue: Pending[] = [];
+    const queue: PendingRequest[] = [];
     const awaited = new Set<number>();
     let reported = false;
 
     if (!host.first) {
-      host.after(patience, () => {
+      host.after(peerWaitMs, () => {
         if (together.size > 0 || downs.size < size - 1) return;
         together.add(self);
         host.note('loads its own copy of the table');

@@ -2,13 +2,13 @@
  * Raft as `:ra` does it: no heartbeats, but a follower that loses the connection to its leader asks for votes, and before it begins a new term
  * it asks whether it would be elected (pre-vote). No snapshots, no change of members.
  */
-import { apply, type Host, majority, type Options, type Pending, type Protocol, type Replica, serve } from '../protocol';
+import { apply, type Host, majority, type Options, type PendingRequest, type Protocol, type Replica, serve } from '../protocol';
 import { leaderLease, renewalInterval } from './leader-lease';
 
 /** An entry of the log; a leader opens its term with an empty one. */
 export interface Entry {
   readonly term: number;
-  readonly request?: Pending;
+  readonly request?: PendingRequest;
 }
 
 export type RaftMessage =
@@ -42,14 +42,14 @@ export interface RaftState extends RaftDisk {
 }
 
 /** `:ra`'s election time-outs in milliseconds: after a lost connection, and while an election is under way. */
-const afterLoss = [100, 600] as const;
-const betweenElections = [1000, 2000] as const;
+const leaderLossTimeout = [100, 600] as const;
+const electionRetryTimeout = [1000, 2000] as const;
 
 /** How often a leader looks for followers that are behind. */
 const leaderTick = 1000;
 
 /** The role that a node must have for each type of vote reply to count. */
-const asking = { 'pre-voted': 'pre-candidate', voted: 'candidate' } as const;
+const roleAwaitingReply = { 'pre-voted': 'pre-candidate', voted: 'candidate' } as const;
 
 export type RaftReplica = Replica<RaftMessage, RaftDisk> & { state(): RaftState };
 
@@ -73,11 +73,11 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
   const votes = new Set<number>();
   let next: number[] = [];
   let match: number[] = [];
-  const promised = new Map<number, Pending>();
+  const promised = new Map<number, PendingRequest>();
   let stopWaiting = () => {};
 
   if (host.first && self === 0) elect();
-  else awaitElection(betweenElections);
+  else awaitElection(electionRetryTimeout);
 
   function termAt(index: number): number {
     return log[index - 1]?.term ?? 0;
@@ -95,7 +95,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
   }
 
   function elect(): void {
-    if (lease?.isPromised()) awaitElection(afterLoss);
+    if (lease?.isPromised()) awaitElection(leaderLossTimeout);
     else askForVotes('pre-candidate', 'pre-vote');
   }
 
@@ -110,7 +110,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
     role = as;
     leader = undefined;
     votes.clear();
-    awaitElection(betweenElections);
+    awaitElection(electionRetryTimeout);
     toPeers(() => ({ type, term, lastTerm: termAt(log.length), length: log.length }));
     countVote(self);
   }
@@ -132,11 +132,11 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
     role = 'follower';
     leader = undefined;
     promised.clear();
-    awaitElection(betweenElections);
+    awaitElection(electionRetryTimeout);
   }
 
   /** Whether the candidate's log is at least as up to date as this node's. */
-  function isComplete({ lastTerm, length }: { readonly lastTerm: number; readonly length: number }): boolean {
+  function isLogUpToDate({ lastTerm, length }: { readonly lastTerm: number; readonly length: number }): boolean {
     const ownTerm = termAt(log.length);
     return lastTerm > ownTerm || (lastTerm === ownTerm && length >= log.length);
   }
@@ -144,13 +144,13 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
   function preVoteAsked(from: number, message: RaftMessage & { type: 'pre-vote' | 'vote' }): void {
     if (message.term > term) follow(message.term);
     // A leader responds by reasserting its leadership to all peers.
-    if (role === 'leader') toPeers(news);
-    else host.send(from, { type: 'pre-voted', term, granted: message.term === term && isComplete(message) });
+    if (role === 'leader') toPeers(appendEntriesFor);
+    else host.send(from, { type: 'pre-voted', term, granted: message.term === term && isLogUpToDate(message) });
   }
 
   function voteAsked(from: number, message: RaftMessage & { type: 'pre-vote' | 'vote' }): void {
     if (message.term > term) follow(message.term);
-    const granted = message.term === term && (votedFor === undefined || votedFor === from) && isComplete(message);
+    const granted = message.term === term && (votedFor === undefined || votedFor === from) && isLogUpToDate(message);
     if (granted) votedFor = from;
     host.send(from, { type: 'voted', term, granted });
   }
@@ -182,14 +182,15 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
   function tick(ofTerm: number): void {
     host.after(leaderTick, () => {
       if (role !== 'leader' || term !== ofTerm) return;
-      for (let peer = 0; peer < size; peer++) if (peer !== self && (match[peer] as number) < log.length) host.send(peer, news(peer));
+      for (let peer = 0; peer < size; peer++)
+        if (peer !== self && (match[peer] as number) < log.length) host.send(peer, appendEntriesFor(peer));
       tick(ofTerm);
     });
   }
 
   // Replication
 
-  function news(peer: number): RaftMessage {
+  function appendEntriesFor(peer: number): RaftMessage {
     const previous = (next[peer] as number) - 1;
     return {
       type: 'append',
@@ -203,7 +204,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
 
   function append(entry: Entry): void {
     log.push(entry);
-    toPeers(news);
+    toPeers(appendEntriesFor);
     advance();
   }
 
@@ -242,11 +243,11 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
       const wasFullBatch = matching - (next[from] as number) + 1 >= Number(batch);
       match[from] = Math.max(match[from] as number, matching);
       next[from] = (match[from] as number) + 1;
-      if (wasFullBatch && matching < log.length) host.send(from, news(from));
+      if (wasFullBatch && matching < log.length) host.send(from, appendEntriesFor(from));
       advance();
     } else {
       next[from] = Math.max(match[from] as number, matching) + 1;
-      host.send(from, news(from));
+      host.send(from, appendEntriesFor(from));
     }
   }
 
@@ -255,7 +256,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
     // Entries of earlier terms are committed together with one of this term only.
     if (reached <= commit || termAt(reached) !== term) return;
     commitUpTo(reached);
-    toPeers(news);
+    toPeers(appendEntriesFor);
   }
 
   function commitUpTo(index: number): void {
@@ -288,7 +289,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
         case 'voted':
           if (message.term > term) return follow(message.term);
           // Vote replies pass through the process that requested them, so delay them: a leader's direct message arrives first.
-          if (message.granted) host.after(1, () => message.term === term && role === asking[message.type] && countVote(from));
+          if (message.granted) host.after(1, () => message.term === term && role === roleAwaitingReply[message.type] && countVote(from));
           return;
         case 'append':
           return appendAsked(from, message);
@@ -306,7 +307,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
       // Without a known leader the request gets no response, and the client times out.
     },
     nodeDown(peer) {
-      if (peer === leader) awaitElection(afterLoss);
+      if (peer === leader) awaitElection(leaderLossTimeout);
     },
     disk: () => ({ term, votedFor, log: [...log] }),
     state: () => ({ term, votedFor, log, role, commit }),

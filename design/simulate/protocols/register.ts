@@ -1,8 +1,8 @@
 /** Last write wins by the wall clock: each key has a value and a time, and the later time stays. */
 import { apply, type Protocol } from '../protocol';
-import { keepSyncing, others } from './delta-crdt';
+import { keepSyncing, otherNodes } from './delta-crdt';
 
-interface Stamped {
+interface TimestampedValue {
   readonly value: string;
   readonly time: number;
   /** Id of the request; decides between equal times. */
@@ -10,14 +10,14 @@ interface Stamped {
 }
 
 /** With `clock: hybrid` a timestamp is never behind one that the node has seen. */
-export const register: Protocol<ReadonlyMap<string, Stamped>> = {
+export const register: Protocol<ReadonlyMap<string, TimestampedValue>> = {
   start(host, { clock }) {
-    const cells = new Map<string, Stamped>();
-    keepSyncing(host, 200, others(host), () => new Map(cells));
+    const cells = new Map<string, TimestampedValue>();
+    keepSyncing(host, 200, otherNodes(host), () => new Map(cells));
 
     const values = () => new Map([...cells].map(([key, { value }]) => [key, value]));
 
-    function take(key: string, cell: Stamped): void {
+    function take(key: string, cell: TimestampedValue): void {
       const own = cells.get(key);
       if (own === undefined || cell.time > own.time || (cell.time === own.time && cell.id > own.id)) cells.set(key, cell);
     }

@@ -1,6 +1,6 @@
 /** One process with state for the whole cluster, registered with `:global` or Horde. A side that cannot see it starts another, without the state. */
 import { type Protocol, serve } from '../protocol';
-import { others } from './delta-crdt';
+import { otherNodes } from './delta-crdt';
 import { hordeHasQuorum } from './horde';
 
 type SingletonMessage =
@@ -28,7 +28,7 @@ export function singleton(registry: 'global' | 'horde'): Protocol<SingletonMessa
       function startIfMissing(): void {
         const alive = [self, ...host.connected()];
         if (state !== undefined || holders.size > 0 || Math.min(...alive) !== self) return;
-        if (distribution === 'quorum' && !hordeHasQuorum(alive, members === 'auto' ? alive : [self, ...others(host)])) return;
+        if (distribution === 'quorum' && !hordeHasQuorum(alive, members === 'auto' ? alive : [self, ...otherNodes(host)])) return;
         state = new Map();
         registered = true;
         uptime = host.monotonic();

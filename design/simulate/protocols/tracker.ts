@@ -1,6 +1,6 @@
 /** Models `Phoenix.Tracker`: each node tracks its own clients, and merges in the lists of the nodes that it can reach. */
 import type { Protocol } from '../protocol';
-import { keepSyncing, others } from './delta-crdt';
+import { keepSyncing, otherNodes } from './delta-crdt';
 
 /** `broadcast_period` is 1.5 seconds in the library. */
 const heartbeat = 300;
@@ -10,7 +10,7 @@ export const tracker: Protocol<ReadonlyMap<string, string>> = {
     const lists = new Map<number, ReadonlyMap<string, string>>();
     const own = new Map<string, string>();
     lists.set(host.self, own);
-    keepSyncing(host, heartbeat, others(host), () => new Map(own));
+    keepSyncing(host, heartbeat, otherNodes(host), () => new Map(own));
     return {
       receive: (from, list) => void lists.set(from, list),
       request(request) {

@@ -1,21 +1,32 @@
 /** Log lines that report a failed connection without a reason. The cause is inferred from the rest of the log. */
-import { clusterIp, connected, disconnected, epmdNames, gossip, heardGossip, ownNames, peerOf, stopping, unnamedNode } from '../context';
 import {
-  after,
-  before,
+  clusterIp,
+  connectedLine,
+  disconnectedLine,
+  epmdNames,
+  gossip,
+  heardGossip,
+  ownNames,
+  peerOf,
+  sigtermLine,
+  unnamedNode,
+} from '../context';
+import {
   certain,
+  findLater,
   type KnownLine,
   type Log,
+  type LogMatch,
   likely,
   possible,
-  type Sighting,
   type Suspicion,
-  shownBy,
   suspicionsOf,
+  withDistinguishingValue,
+  withRemainingCauses,
 } from '../log-line';
-import { baseOf, hostOf, isAddress, isIpv4, isIpv6, isLoopback, isShell, unnamed } from '../node-names';
+import { baseOf, hostOf, isAddress, isIpv4, isIpv6, isLoopback, isShell, nonDistributedName } from '../node-names';
 import { connectionsFromPeer, hasConnectedSince, laterConnection } from '../over';
-import { mayBe, sourcesOf } from '../sources';
+import { mayBeLogOf, sourcesOf } from '../sources';
 import { elapsed } from '../time';
 import { diallingDisallowed, disallowedNode, wrongCookie } from './handshake';
 import { tickTimeout } from './lost-connection';
@@ -24,7 +35,7 @@ import { whyPeerIsDown } from './node-down';
 import { tlsCauses } from './tls';
 
 /** The number of failed connection attempts that is normal while a peer starts or stops. */
-const linesOfRollout = 3;
+const maxFailuresDuringRollout = 3;
 
 const notPartOfNetwork: KnownLine = {
   origin: 'libcluster: lib/strategy',
@@ -50,18 +61,18 @@ export const unableToConnect: KnownLine = {
   suggests(seen, log) {
     const peer = peerOf(seen) ?? '';
     if (log.all(notPartOfNetwork).some((other) => other.source === seen.source)) return [];
-    if (peer === unnamed) return [shownBy(peer, likely('gossip-hears-stranger'))];
+    if (peer === nonDistributedName) return [withDistinguishingValue(peer, likely('gossip-hears-stranger'))];
     const host = hostOf(peer);
-    if (!host) return [shownBy(peer, certain('name-without-host'))];
+    if (!host) return [withDistinguishingValue(peer, certain('name-without-host'))];
     const dialled = { seen, peer, host };
     const explained = explanationOf(dialled, log);
     if (explained.length > 0) return explained;
     const later = laterConnection(seen, log);
     if (later) return [{ ...likely('peer-not-running', later), isResolved: true }];
-    const down = whyPeerIsDown(seen, log, seen.count > linesOfRollout);
+    const down = whyPeerIsDown(seen, log, seen.count > maxFailuresDuringRollout);
     if (down.length > 0) return down;
     const byGlobal = log.all(meshNotCompleted).find((other) => other.source === seen.source && peerOf(other) === peer);
-    if (byGlobal && seen.count <= linesOfRollout) return suspicionsOf(meshNotCompleted, byGlobal, log);
+    if (byGlobal && seen.count <= maxFailuresDuringRollout) return suspicionsOf(meshNotCompleted, byGlobal, log);
     return [...hintsOf(dialled, log), ...usualCauses(dialled, log)];
   },
   leavesOpen(_seen, log) {
@@ -84,12 +95,12 @@ const meshNotCompleted: KnownLine = {
   suggests(seen, log) {
     const peer = peerOf(seen) ?? '';
     const shell = [seen.values.self, peer].find(isShell);
-    if (shell) return [shownBy(shell, likely('shell-not-hidden'))];
+    if (shell) return [withDistinguishingValue(shell, likely('shell-not-hidden'))];
     const explained = explanationOf({ seen, peer, host: hostOf(peer) ?? '' }, log);
     if (explained.length > 0) return explained;
     const peers = sourcesOf(peer, seen.source, log);
     const stop = log
-      .all(stopping)
+      .all(sigtermLine)
       .find(({ source, lastTime }) => peers.includes(source) && Math.abs(elapsed(lastTime, seen.lastTime)) < 30);
     if (stop) return [{ ...likely('peer-not-running', stop), isResolved: true }];
     const reasons = [
@@ -100,13 +111,14 @@ const meshNotCompleted: KnownLine = {
       ...(peers.length > 0 ? [] : ['cookies-differ']),
     ];
     // A single occurrence may just mean that the peer stopped at that moment.
-    if (peers.length === 0 && !log.present && seen.count === 1) return before(['node-cannot-be-dialled', 'peer-not-running', ...reasons]);
+    if (peers.length === 0 && !log.present && seen.count === 1)
+      return withRemainingCauses(['node-cannot-be-dialled', 'peer-not-running', ...reasons]);
     return [likely('node-cannot-be-dialled'), ...reasons.map((cause) => possible(cause))];
   },
 };
 
-interface Dialled {
-  readonly seen: Sighting;
+interface FailedDial {
+  readonly seen: LogMatch;
   readonly peer: string;
   readonly host: string;
 }
@@ -114,17 +126,17 @@ interface Dialled {
 const dialledNames = (log: Log): ReadonlySet<string> => new Set(log.all(unableToConnect).map((seen) => peerOf(seen) ?? ''));
 
 /** The causes of other lines that give the reason for this failure. */
-function explanationOf({ seen, peer, host }: Dialled, log: Log): readonly Suspicion[] {
-  const causesOf = (line: KnownLine, matches: (other: Sighting) => boolean): readonly Suspicion[] => {
+function explanationOf({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
+  const causesOf = (line: KnownLine, matches: (other: LogMatch) => boolean): readonly Suspicion[] => {
     const other = log.all(line).find(matches);
     const [first] = (other && suspicionsOf(line, other, log)) ?? [];
     return other && first ? [{ ...first, with: [other, ...first.with] }] : [];
   };
-  const onHost = ({ values }: Sighting) => values.host === host;
-  const isPeer = (other: Sighting) => peerOf(other) === peer;
+  const onHost = ({ values }: LogMatch) => values.host === host;
+  const isPeer = (other: LogMatch) => peerOf(other) === peer;
   const dialled = dialledNames(log);
   // A rejection names the dialling node. That node is among the failed targets only if discovery runs on both sides.
-  const isRejection = (other: Sighting) => isPeer(other) || (!isShell(peerOf(other)) && !dialled.has(peerOf(other) ?? ''));
+  const isRejection = (other: LogMatch) => isPeer(other) || (!isShell(peerOf(other)) && !dialled.has(peerOf(other) ?? ''));
   const service = log.all(clusterIp).find(onHost);
   return [
     ...causesOf(illegalHost, onHost),
@@ -143,7 +155,7 @@ function explanationOf({ seen, peer, host }: Dialled, log: Log): readonly Suspic
 }
 
 /** Infers causes by comparing the dialled name with the other node names in the log. */
-function hintsOf({ seen, peer, host }: Dialled, log: Log): readonly Suspicion[] {
+function hintsOf({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
   const hints: Suspicion[] = [];
   const registered = log.all(epmdNames).find(({ values }) => values.host === host && values.name !== undefined);
   if (registered && registered.values.name !== baseOf(peer)) hints.push(certain('base-name-differs', registered));
@@ -156,28 +168,28 @@ function hintsOf({ seen, peer, host }: Dialled, log: Log): readonly Suspicion[] 
     if (gossiping && !namesake) hints.push((stranger ? likely : possible)('gossip-hears-stranger', gossiping, own[0]?.seen));
     else if (onHost) hints.push(likely('base-name-differs', onHost.seen));
     else if (stranger) hints.push(possible('base-name-differs', own[0]?.seen));
-    const misnamed = own.find(({ name }) => baseOf(name) === baseOf(peer) && !isSameKind(hostOf(name), host));
-    if (misnamed) hints.push(likely(isShort(hostOf(misnamed.name)) ? 'short-name-dials-long' : 'host-part-differs', misnamed.seen));
+    const misnamed = own.find(({ name }) => baseOf(name) === baseOf(peer) && !isSameHostKind(hostOf(name), host));
+    if (misnamed) hints.push(likely(isShortHost(hostOf(misnamed.name)) ? 'short-name-dials-long' : 'host-part-differs', misnamed.seen));
   }
-  if (isIpv6(host)) hints.push(shownBy(peer, likely('ipv6-without-inet6')));
+  if (isIpv6(host)) hints.push(withDistinguishingValue(peer, likely('ipv6-without-inet6')));
   const gone =
-    log.all(disconnected).find((other) => peerOf(other) === peer) ?? log.all(stopping).find(({ source }) => source !== seen.source);
-  if (gone && seen.count <= linesOfRollout) hints.push(likely('peer-not-running', gone));
+    log.all(disconnectedLine).find((other) => peerOf(other) === peer) ?? log.all(sigtermLine).find(({ source }) => source !== seen.source);
+  if (gone && seen.count <= maxFailuresDuringRollout) hints.push(likely('peer-not-running', gone));
   return hints;
 }
 
-const isShort = (host = ''): boolean => !host.includes('.') && !isIpv6(host);
+const isShortHost = (host = ''): boolean => !host.includes('.') && !isIpv6(host);
 
-const isSameKind = (a: string | undefined, b: string): boolean =>
-  isAddress(a) === isAddress(b) && isShort(a) === isShort(b) && isLoopback(a) === isLoopback(b);
+const isSameHostKind = (a: string | undefined, b: string): boolean =>
+  isAddress(a) === isAddress(b) && isShortHost(a) === isShortHost(b) && isLoopback(a) === isLoopback(b);
 
 /** The default ranges of Service addresses in kubeadm, EKS, k3s and GKE. */
 const serviceRange = /^(?:10\.(?:9[6-9]|10\d|11[01]|43)|172\.20|34\.118)\./;
 
-function usualCauses({ seen, peer, host }: Dialled, log: Log): readonly Suspicion[] {
+function usualCauses({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
   // An earlier successful connection proves that the name and cookie were correct.
   const earlier =
-    log.all(connected).find((other) => other.source === seen.source && other.sequence < seen.sequence && peerOf(other) === peer) ??
+    log.all(connectedLine).find((other) => other.source === seen.source && other.sequence < seen.sequence && peerOf(other) === peer) ??
     connectionsFromPeer(seen, log).find(({ time }) => elapsed(time, seen.lastTime) > 0);
   if (earlier)
     return ['peer-not-running', 'port-blocked', 'peer-frozen', 'peer-not-in-epmd', 'descriptors-exhausted'].map((cause) => possible(cause));
@@ -190,7 +202,7 @@ function usualCauses({ seen, peer, host }: Dialled, log: Log): readonly Suspicio
   const headless = possible('service-not-headless');
   // If the peer also dials this node by its actual name, the names are not the problem.
   const peers = new Set(sourcesOf(peer, seen.source, log));
-  const dialsBack = log.all(unableToConnect).some((other) => peers.has(other.source) && mayBe(seen.source, peerOf(other), log));
+  const dialsBack = log.all(unableToConnect).some((other) => peers.has(other.source) && mayBeLogOf(seen.source, peerOf(other), log));
   const isNameKnown =
     dialsBack ||
     ownNames(log).some(({ name }) => name === peer) ||
@@ -216,7 +228,7 @@ const epmdSilent: KnownLine = {
   forms: epmdCalls.map((call) => `${call} {:error, <reason>}`),
   suggests: ({ values }) =>
     values.reason === 'nxdomain'
-      ? [shownBy(values.reason, certain('host-does-not-resolve'))]
+      ? [withDistinguishingValue(values.reason, certain('host-does-not-resolve'))]
       : [likely('port-blocked'), likely('peer-not-in-epmd')],
 };
 
@@ -227,7 +239,7 @@ const epmdEmpty: KnownLine = {
   suggests: () => [likely('peer-not-in-epmd'), possible('peer-not-running')],
 };
 
-const isDialledHost = ({ values }: Sighting, log: Log): boolean => [...dialledNames(log)].some((name) => hostOf(name) === values.host);
+const isDialledHost = ({ values }: LogMatch, log: Log): boolean => [...dialledNames(log)].some((name) => hostOf(name) === values.host);
 
 const portClosed: KnownLine = {
   origin: 'OTP: gen_tcp.erl',
@@ -237,7 +249,7 @@ const portClosed: KnownLine = {
     const { host, port, reason } = seen.values;
     const listed = log.all(epmdNames).find(({ values }) => values.host === host && (values.port ?? values.number) === port);
     if (!listed && port !== '4369' && !isDialledHost(seen, log)) return [];
-    if (reason === 'nxdomain') return [shownBy(reason, certain('host-does-not-resolve'))];
+    if (reason === 'nxdomain') return [withDistinguishingValue(reason, certain('host-does-not-resolve'))];
     if (reason === 'econnrefused' && port === '4369') return [likely('peer-not-in-epmd'), possible('port-blocked')];
     return [(listed && reason !== 'econnrefused' ? certain : likely)('port-blocked', listed)];
   },
@@ -267,11 +279,11 @@ const noPeers: KnownLine = {
   suggests(seen, log) {
     const nameless = unnamedNode(log);
     if (nameless) return [certain('node-not-distributed', nameless)];
-    if (after(seen, connected, log) || log.all(unableToConnect).length > 0) return [];
+    if (findLater(seen, connectedLine, log) || log.all(unableToConnect).length > 0) return [];
     const own = ownNames(log);
     const hasHost = (matches: (host?: string) => boolean) => own.find(({ name }) => matches(hostOf(name)))?.seen;
     const other = own.find(({ name }) => baseOf(name) !== baseOf(own[0]?.name));
-    const short = hasHost(isShort);
+    const short = hasHost(isShortHost);
     const misnamed = hasHost((host) => isLoopback(host) || !isAddress(host));
     const ipv6 = hasHost(isIpv6);
     const [gossiping] = log.all(gossip);

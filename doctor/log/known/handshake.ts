@@ -1,6 +1,6 @@
 /** Lines about a connection that reached the peer and was rejected. */
 import { allowList, cookieWithSign, otpVersion, peerOf, setCookie } from '../context';
-import { certain, type KnownLine, type Log, likely, possible, type Sighting, type Suspicion, shownBy } from '../log-line';
+import { certain, type KnownLine, type Log, type LogMatch, likely, possible, type Suspicion, withDistinguishingValue } from '../log-line';
 import { isShell } from '../node-names';
 import { hasConnectedSince } from '../over';
 import { plainHandshake } from './tls';
@@ -17,12 +17,12 @@ export const wrongCookie: KnownLine = {
   isOver: hasConnectedSince,
 };
 
-function cookieCauses(seen: Sighting, log: Log, suspect: typeof certain): readonly Suspicion[] {
+function cookieCauses(seen: LogMatch, log: Log, suspect: typeof certain): readonly Suspicion[] {
   const [sign] = log.all(cookieWithSign);
   const [call] = log.all(setCookie);
   return [
     ...(sign ? [suspect('cookie-read-as-flag', sign)] : []),
-    isShell(peerOf(seen)) ? shownBy(peerOf(seen), suspect('shell-cookie-differs')) : suspect('cookies-differ'),
+    isShell(peerOf(seen)) ? withDistinguishingValue(peerOf(seen), suspect('shell-cookie-differs')) : suspect('cookies-differ'),
     ...(call ? [likely('cookie-changed-at-runtime', call)] : []),
     ...(isShell(peerOf(seen)) ? [] : [possible('cookie-read-as-flag'), possible('cookie-changed-at-runtime')]),
   ];

@@ -1,8 +1,18 @@
 /** Lines about a connection that existed and was lost. */
-import { disconnected, peerOf, stopping } from '../context';
-import { type KnownLine, type Log, likely, mayPrecede, near, possible, type Sighting, type Suspicion, shownBy } from '../log-line';
+import { disconnectedLine, peerOf, sigtermLine } from '../context';
+import {
+  findNearby,
+  type KnownLine,
+  type Log,
+  type LogMatch,
+  likely,
+  mayPrecede,
+  possible,
+  type Suspicion,
+  withDistinguishingValue,
+} from '../log-line';
 import { hostOf, isShell } from '../node-names';
-import { mayBe, sourcesOf } from '../sources';
+import { mayBeLogOf, sourcesOf } from '../sources';
 import { elapsed } from '../time';
 
 export const tickTimeout: KnownLine = {
@@ -19,7 +29,9 @@ export const tickTimeout: KnownLine = {
     const { count } = seen;
     const mutual = timeoutOnPeer(seen, log);
     const lines = linesOfPeer(seen, log);
-    const alive = lines.find(({ time, lastTime }) => [time, lastTime].some((at) => Math.abs(elapsed(seen.lastTime, at)) < reaction));
+    const alive = lines.find(({ time, lastTime }) =>
+      [time, lastTime].some((at) => Math.abs(elapsed(seen.lastTime, at)) < peerReactionSeconds),
+    );
     const resumed = mutual || alive ? undefined : firstAfter(seen, lines);
     if (resumed) return [likely('peer-frozen', resumed)];
     if (mutual) return [likely('link-drops-packets', mutual), possible('peer-frozen'), possible('links-overloaded')];
@@ -37,9 +49,9 @@ export const tickTimeout: KnownLine = {
  * `peerReactionSeconds`, about one discovery interval.
  */
 const tickInterval = 16;
-const reaction = 6;
+const peerReactionSeconds = 6;
 
-function timeoutOnPeer(seen: Sighting, log: Log): Sighting | undefined {
+function timeoutOnPeer(seen: LogMatch, log: Log): LogMatch | undefined {
   const peers = sourcesOf(peerOf(seen), seen.source, log);
   return log
     .all(tickTimeout)
@@ -47,13 +59,13 @@ function timeoutOnPeer(seen: Sighting, log: Log): Sighting | undefined {
 }
 
 /** Returns the peer's own log matches. Empty unless exactly one log source can be the peer. */
-function linesOfPeer(seen: Sighting, log: Log): readonly Sighting[] {
+function linesOfPeer(seen: LogMatch, log: Log): readonly LogMatch[] {
   const [source, another] = sourcesOf(peerOf(seen), seen.source, log);
   return (another === undefined && log.bySource.get(source ?? '')) || [];
 }
 
-function firstAfter(seen: Sighting, lines: readonly Sighting[]): Sighting | undefined {
-  const since = ({ time }: Sighting) => elapsed(seen.lastTime, time);
+function firstAfter(seen: LogMatch, lines: readonly LogMatch[]): LogMatch | undefined {
+  const since = ({ time }: LogMatch) => elapsed(seen.lastTime, time);
   return lines.filter((line) => since(line) > 0).sort((a, b) => since(a) - since(b) || a.line - b.line)[0];
 }
 
@@ -68,12 +80,12 @@ export const overlappingPartitions: KnownLine = {
   ],
   suggests(seen, log) {
     const shell = [seen.values.self, peerOf(seen)].find(isShell);
-    if (shell) return [shownBy(shell, likely('shell-not-hidden')), possible('overlapping-partitions')];
-    const pruned = log.all(disconnected).filter((other) => mayPrecede(other, seen));
-    const first = pruned.find((other) => peerOf(other) === peerOf(seen)) ?? near(seen, disconnected, log);
+    if (shell) return [withDistinguishingValue(shell, likely('shell-not-hidden')), possible('overlapping-partitions')];
+    const pruned = log.all(disconnectedLine).filter((other) => mayPrecede(other, seen));
+    const first = pruned.find((other) => peerOf(other) === peerOf(seen)) ?? findNearby(seen, disconnectedLine, log);
     if (first) return [likely('discovery-answer-partial', first), likely('overlapping-partitions')];
     if (log.all(tickTimeout).length > 0) return [possible('overlapping-partitions')];
-    const stop = log.all(stopping).find(({ lastTime }) => Math.abs(elapsed(lastTime, seen.lastTime)) < gracePeriod);
+    const stop = log.all(sigtermLine).find(({ lastTime }) => Math.abs(elapsed(lastTime, seen.lastTime)) < shutdownGraceSeconds);
     if (stop) return [likely('node-left-in-deploy', stop), possible('overlapping-partitions')];
     const [end, other, third] = endsOfLostLink(seen, log);
     const aimed = (suspicion: Suspicion): Suspicion => ({
@@ -87,7 +99,7 @@ export const overlappingPartitions: KnownLine = {
     const now = log.present?.areLinked(end, other) ? ' They are connected again.' : '';
     const conclusion = `The lost connection was between ${end} and ${other}; the disconnects by :global are its effects.${now}`;
     // Packet loss or an overloaded link would cause a tick timeout, which one of the two ends would have logged.
-    const hasBothLogs = [end, other].every((node) => [...log.bySource.keys()].some((source) => mayBe(source, node, log)));
+    const hasBothLogs = [end, other].every((node) => [...log.bySource.keys()].some((source) => mayBeLogOf(source, node, log)));
     return [{ ...likely('connection-lost'), conclusion }, ...(hasBothLogs ? [possible('deliberate-disconnect')] : guesses)].map(aimed);
   },
   leavesOpen: (_seen, log) =>
@@ -97,17 +109,19 @@ export const overlappingPartitions: KnownLine = {
 };
 
 /** The duration of the `:global` disconnects that follow one lost connection, allowing for clock skew. */
-const cascade = 5;
+const disconnectCascadeSeconds = 5;
 /** The usual time between SIGTERM and a node's exit. */
-const gracePeriod = 30;
+const shutdownGraceSeconds = 30;
 
 /**
  * Infers the two ends of the lost connection. A third node logs `requested disconnect from` for each end, and that end logs `disconnected`
  * for the third node.
  */
-function endsOfLostLink(seen: Sighting, log: Log): readonly string[] {
-  const lines = log.all(overlappingPartitions).filter(({ lastTime }) => !(Math.abs(elapsed(seen.lastTime, lastTime)) > cascade));
-  const isByEnd = ({ text }: Sighting) => text.includes('disconnected node');
+function endsOfLostLink(seen: LogMatch, log: Log): readonly string[] {
+  const lines = log
+    .all(overlappingPartitions)
+    .filter(({ lastTime }) => !(Math.abs(elapsed(seen.lastTime, lastTime)) > disconnectCascadeSeconds));
+  const isByEnd = ({ text }: LogMatch) => text.includes('disconnected node');
   const ends = new Set(lines.flatMap((line) => (isByEnd(line) ? line.values.self : peerOf(line)) ?? []));
   // With the log of only one end, the other end is the one node that it did not disconnect.
   const rest = log.present?.names.filter((name) => !ends.has(name) && !lines.some((line) => peerOf(line) === name)) ?? [];

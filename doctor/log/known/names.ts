@@ -1,20 +1,20 @@
 /** Lines about a node name that cannot be dialled. */
 import { otpVersion, peerOf, shellCommand, shellFailure } from '../context';
-import { certain, type KnownLine, type Log, likely, near, type Sighting, type Suspicion, shownBy } from '../log-line';
+import { certain, findNearby, type KnownLine, type Log, type LogMatch, likely, type Suspicion, withDistinguishingValue } from '../log-line';
 import { hostOf, isIpv6 } from '../node-names';
 
 const shortNames: KnownLine = {
   origin: 'OTP: inet_tcp_dist.erl',
   causes: ['short-name-dials-long'],
   forms: ['System NOT running to use fully qualified hostnames'],
-  suggests: (seen, log) => (near(seen, illegalHost, log, 3) ? [] : wrongKindOfName('short-name-dials-long', seen, log)),
+  suggests: (seen, log) => (findNearby(seen, illegalHost, log, 3) ? [] : wrongKindOfName('short-name-dials-long', seen, log)),
 };
 
 const longNames: KnownLine = {
   origin: 'OTP: inet_tcp_dist.erl',
   causes: ['long-name-dials-short'],
   forms: ['System running to use fully qualified hostnames'],
-  suggests: (seen, log) => (near(seen, illegalHost, log, 3) ? [] : wrongKindOfName('long-name-dials-short', seen, log)),
+  suggests: (seen, log) => (findNearby(seen, illegalHost, log, 3) ? [] : wrongKindOfName('long-name-dials-short', seen, log)),
 };
 
 /** OTP logs a host with dots only under short names, and one without them only under long names. */
@@ -24,19 +24,19 @@ export const illegalHost: KnownLine = {
   forms: ['Hostname <host> is illegal'],
   suggests(seen, log) {
     const { host = '' } = seen.values;
-    const header = near(seen, host.includes('.') ? shortNames : longNames, log, 3);
-    if (isIpv6(host)) return [shownBy(host, certain('ipv6-without-inet6', header))];
+    const header = findNearby(seen, host.includes('.') ? shortNames : longNames, log, 3);
+    if (isIpv6(host)) return [withDistinguishingValue(host, certain('ipv6-without-inet6', header))];
     return wrongKindOfName(host.includes('.') ? 'short-name-dials-long' : 'long-name-dials-short', seen, log, header).map((one) =>
-      shownBy(host, one),
+      withDistinguishingValue(host, one),
     );
   },
 };
 
-function wrongKindOfName(cause: string, seen: Sighting, log: Log, header?: Sighting): readonly Suspicion[] {
-  const failure = near(seen, shellFailure, log, 12);
+function wrongKindOfName(cause: string, seen: LogMatch, log: Log, header?: LogMatch): readonly Suspicion[] {
+  const failure = findNearby(seen, shellFailure, log, 12);
   if (failure) return [certain('shell-name-kind-differs', header, failure)];
   // Not certain: the shell may have attached successfully, and the line may come from the server.
-  const command = near(seen, shellCommand, log, 12);
+  const command = findNearby(seen, shellCommand, log, 12);
   return command ? [likely('shell-name-kind-differs', header, command), likely(cause, header)] : [certain(cause, header)];
 }
 
@@ -61,7 +61,7 @@ export const noConnectionId: KnownLine = {
   causes: ['host-part-differs', 'nodes-share-a-name'],
   forms: ['Cannot get connection id for node <peer>'],
   suggests(seen, log) {
-    if (!hostOf(peerOf(seen))) return [shownBy(peerOf(seen), certain('name-without-host'))];
+    if (!hostOf(peerOf(seen))) return [withDistinguishingValue(peerOf(seen), certain('name-without-host'))];
     const otp21 = log.all(otpVersion).find(({ values }) => values.number === '21');
     return otp21 ? [likely('otp-21-connect-bug', otp21), likely('host-part-differs')] : [likely('host-part-differs')];
   },

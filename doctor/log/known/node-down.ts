@@ -1,34 +1,34 @@
 /** Log lines in which a node or its platform reports why the VM exited, or which limit it reached. */
-import { crashReport, disconnected, largeValue, peerOf, stopping } from '../context';
+import { crashReport, disconnectedLine, largeValue, peerOf, sigtermLine } from '../context';
 import {
-  beside,
   certain,
+  findAdjacent,
+  findNearby,
   type KnownLine,
   type Log,
   type LogLine,
+  type LogMatch,
   likely,
-  near,
   possible,
-  type Sighting,
   type Suspicion,
-  shownBy,
   suspicionsOf,
+  withDistinguishingValue,
 } from '../log-line';
-import { mayBe } from '../sources';
+import { mayBeLogOf } from '../sources';
 import { elapsed } from '../time';
 
 /** Whether the node that logged `seen` later dialled or connected to a peer, which shows that it has restarted. */
-const runsAgain = (seen: Sighting, log: Log): boolean =>
+const hasRestartedSince = (seen: LogMatch, log: Log): boolean =>
   (log.bySource.get(seen.source) ?? []).some(
-    (other) => other.sequence > seen.sequence && peerOf(other) !== undefined && !log.all(disconnected).includes(other),
+    (other) => other.sequence > seen.sequence && peerOf(other) !== undefined && !log.all(disconnectedLine).includes(other),
   );
 
 /** Defines a line that reports a fatal error. If the node has since restarted, the crash is only a likely cause of the current failure. */
-const fatal = (cause: string, origin: string, forms: readonly string[]): KnownLine => ({
+const fatalErrorLine = (cause: string, origin: string, forms: readonly string[]): KnownLine => ({
   origin,
   causes: [cause],
   forms,
-  suggests: (seen, log) => [(runsAgain(seen, log) ? likely : certain)(cause)],
+  suggests: (seen, log) => [(hasRestartedSince(seen, log) ? likely : certain)(cause)],
 });
 
 const outOfMemory: KnownLine = {
@@ -40,46 +40,52 @@ const outOfMemory: KnownLine = {
   suggests(seen, log) {
     const { word } = seen.values;
     const cause = word === 'port_tab' || word === 'proc_tab' ? 'vm-table-too-large' : 'node-out-of-memory';
-    return [shownBy(word, (runsAgain(seen, log) ? likely : certain)(cause))];
+    return [withDistinguishingValue(word, (hasRestartedSince(seen, log) ? likely : certain)(cause))];
   },
 };
 
-const killed: KnownLine = {
+const oomKilledLine: KnownLine = {
   origin: 'Kubernetes, Docker: the state of a container; Linux: oom_kill.c',
   causes: ['node-out-of-memory', 'vm-table-too-large'],
   forms: ['OOMKilled$', 'OOMKilled <number>', 'OOMKilled": true', 'Killed process <number> (beam.smp)'],
   suggests: () => [likely('node-out-of-memory')],
 };
 
-const atomTableFull = fatal('atom-table-full', 'OTP: erts', ['no more index entries in atom_tab']);
+const atomTableFull = fatalErrorLine('atom-table-full', 'OTP: erts', ['no more index entries in atom_tab']);
 
-const heart = fatal('heart-ended-node', 'OTP: heart.c', ['heart-beat time-out', 'Erlang is crashing .. (waiting for crash dump file)']);
+const heart = fatalErrorLine('heart-ended-node', 'OTP: heart.c', [
+  'heart-beat time-out',
+  'Erlang is crashing .. (waiting for crash dump file)',
+]);
 
-const startFailed = fatal('application-start-failed', 'OTP: application_controller.erl', [
+const startFailed = fatalErrorLine('application-start-failed', 'OTP: application_controller.erl', [
   'application_start_failure, <word>,',
   'Application <word> exited: <module>(:normal',
   'Application <word> exited: exited in: <module>(:normal',
 ]);
 
-const terminated = fatal('application-exited', 'OTP: application_controller.erl', ['application_terminated, <word>,']);
+const applicationTerminatedLine = fatalErrorLine('application-exited', 'OTP: application_controller.erl', [
+  'application_terminated, <word>,',
+]);
 
 /** Unless an `application_terminated` line is nearby, the application was not permanent and the VM may still be running. */
-const exited: KnownLine = {
+const applicationExitedLine: KnownLine = {
   origin: 'OTP: application_controller.erl',
   causes: ['application-exited'],
   forms: ['shutdown', 'killed'].flatMap((reason) => [`Application <word> exited: :${reason}`, `application: <word> exited: ${reason}`]),
   suggests(seen, log) {
-    const end = near(seen, terminated, log);
-    const silent = seen.text.includes('shutdown') && !beside(seen, crashReport, log, 60, 0) ? [possible('restarts-without-crash')] : [];
-    if (end) return [...suspicionsOf(terminated, end, log), ...silent];
-    const stop = near(seen, stopping, log);
+    const end = findNearby(seen, applicationTerminatedLine, log);
+    const silent =
+      seen.text.includes('shutdown') && !findAdjacent(seen, crashReport, log, 60, 0) ? [possible('restarts-without-crash')] : [];
+    if (end) return [...suspicionsOf(applicationTerminatedLine, end, log), ...silent];
+    const stop = findNearby(seen, sigtermLine, log);
     return stop && stop.sequence < seen.sequence ? [] : [likely('application-exited'), ...silent];
   },
 };
 
-const reasons = [outOfMemory, killed, atomTableFull, startFailed, terminated, heart];
+const exitReasonLines = [outOfMemory, oomKilledLine, atomTableFull, startFailed, applicationTerminatedLine, heart];
 
-const crashed: KnownLine = {
+const vmCrashedLine: KnownLine = {
   origin: 'OTP: erts',
   causes: ['vm-crashed'],
   forms: [
@@ -90,7 +96,7 @@ const crashed: KnownLine = {
     'Runtime terminating during boot',
     'init terminating in do_boot',
   ],
-  suggests: (seen, log) => (reasons.some((line) => near(seen, line, log)) ? [] : [likely('vm-crashed')]),
+  suggests: (seen, log) => (exitReasonLines.some((line) => findNearby(seen, line, log)) ? [] : [likely('vm-crashed')]),
 };
 
 const noDescriptors: KnownLine = {
@@ -118,29 +124,36 @@ const systemLimit: KnownLine = {
   causes: ['process-limit-reached', 'port-limit-reached'],
   forms: ['system_limit, [{', 'system_limit}', ':system_limit$', 'a system limit has been reached'],
   suggests: (seen, log) =>
-    near(seen, noProcesses, log) || beside(seen, largeValue, log, 0, 4)
+    findNearby(seen, noProcesses, log) || findAdjacent(seen, largeValue, log, 0, 4)
       ? []
       : [possible('process-limit-reached'), possible('port-limit-reached')],
 };
 
-export const nodeDownLines: readonly KnownLine[] = [...reasons, exited, crashed, noDescriptors, noProcesses, systemLimit];
+export const nodeDownLines: readonly KnownLine[] = [
+  ...exitReasonLines,
+  applicationExitedLine,
+  vmCrashedLine,
+  noDescriptors,
+  noProcesses,
+  systemLimit,
+];
 
 /** Searches the peer's log for why the connection attempt in `seen` fails. A SIGTERM counts only if the failure persists (`lasts`). */
-export function whyPeerIsDown(seen: Sighting, log: Log, lasts: boolean): readonly Suspicion[] {
+export function whyPeerIsDown(seen: LogMatch, log: Log, lasts: boolean): readonly Suspicion[] {
   const peer = peerOf(seen);
   const namesNoNode = (source: string) => log.bySource.get(source)?.every((other) => !peerOf(other) && !other.values.self);
   const ofPeer = (line: LogLine) =>
     log
       .all(line)
       .filter(({ source, time }) => source !== seen.source && !(elapsed(time, seen.lastTime) < 0))
-      .filter(({ source }) => mayBe(source, peer, log) || namesNoNode(source));
-  const causesOf = (line: KnownLine, other: Sighting | undefined) =>
+      .filter(({ source }) => mayBeLogOf(source, peer, log) || namesNoNode(source));
+  const causesOf = (line: KnownLine, other: LogMatch | undefined) =>
     other ? suspicionsOf(line, other, log).map((suspicion) => ({ ...suspicion, with: [other] })) : [];
   const lastOf = (line: LogLine) =>
-    log.present?.names.includes(peer ?? '') ? undefined : ofPeer(line).find((other) => !runsAgain(other, log));
-  const ends = [...reasons, crashed].flatMap((line) => causesOf(line, lastOf(line)));
+    log.present?.names.includes(peer ?? '') ? undefined : ofPeer(line).find((other) => !hasRestartedSince(other, log));
+  const ends = [...exitReasonLines, vmCrashedLine].flatMap((line) => causesOf(line, lastOf(line)));
   if (ends.length > 0) return ends;
-  const stop = lastOf(stopping);
-  if (stop) return lasts && mayBe(stop.source, peer, log) ? [likely('node-stopped', stop)] : [];
+  const stop = lastOf(sigtermLine);
+  if (stop) return lasts && mayBeLogOf(stop.source, peer, log) ? [likely('node-stopped', stop)] : [];
   return [noDescriptors, noProcesses].flatMap((line) => causesOf(line, ofPeer(line)[0]));
 }

@@ -1,6 +1,6 @@
 /** Recognizes `:ssl` alerts. HTTPS listeners and clients log the same ones, so each needs evidence that it concerns distribution. */
 import { httpsListener, tlsAlert } from '../context';
-import { type KnownLine, type Log, likely, type Sighting, type Suspicion, suspicionsOf } from '../log-line';
+import { type KnownLine, type Log, type LogMatch, likely, type Suspicion, suspicionsOf } from '../log-line';
 import { elapsed } from '../time';
 
 /** The handshake of plain distribution begins with a zero byte, and a request of plain HTTP with a letter. */
@@ -13,8 +13,8 @@ export const plainHandshake: KnownLine = {
 };
 
 /** Suspects a TLS mismatch if a TLS alert accompanies the failed connection. */
-export function tlsCauses(failure: Sighting, log: Log): readonly Suspicion[] {
-  const isTogether = (alert: Sighting) => {
+export function tlsCauses(failure: LogMatch, log: Log): readonly Suspicion[] {
+  const isTogether = (alert: LogMatch) => {
     const seconds = Math.abs(elapsed(alert.lastTime, failure.lastTime));
     return Number.isNaN(seconds) ? alert.source === failure.source && Math.abs(alert.lastLine - failure.lastLine) <= 4 : seconds < 0.5;
   };

@@ -3,7 +3,7 @@
  * OIDs increase, so additions are the objects whose OID is above `mark`. A snapshot stores their CREATE statements, because a test's
  * additions are rolled back.
  */
-import { block, literal } from './quote';
+import { doBlock, literal } from './quote';
 
 export interface Addition {
   /** PostgreSQL's name for the object type, such as `table`, `table constraint` or `type`. */
@@ -21,9 +21,9 @@ export interface Additions {
 }
 
 /** Returns an OID that is above those of all objects so far. */
-export const markQuery = 'SELECT mark::text FROM lo_create(0) mark WHERE lo_unlink(mark) = 1';
+export const oidWatermarkQuery = 'SELECT mark::text FROM lo_create(0) mark WHERE lo_unlink(mark) = 1';
 
-const qualified = (oid: string) =>
+const qualifiedNameSql = (oid: string) =>
   `(SELECT format('%I.%I', nspname, relname) FROM pg_class r JOIN pg_namespace s ON s.oid = relnamespace WHERE r.oid = ${oid})`;
 
 const sequenceOptions = `format('INCREMENT %s MINVALUE %s MAXVALUE %s START %s', seqincrement, seqmin, seqmax, seqstart)
@@ -36,17 +36,17 @@ const columnsOf = (oid: string) => `(
     (SELECT format(CASE attgenerated WHEN '' THEN 'DEFAULT %s' WHEN 's' THEN 'GENERATED ALWAYS AS (%s) STORED' ELSE 'GENERATED ALWAYS AS (%s)' END,
       pg_get_expr(adbin, adrelid)) FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum),
     (SELECT format('GENERATED %s AS IDENTITY (SEQUENCE NAME %s %s)', CASE attidentity WHEN 'a' THEN 'ALWAYS' ELSE 'BY DEFAULT' END,
-      ${qualified('seqrelid')}, ${sequenceOptions}) FROM pg_depend JOIN pg_sequence ON seqrelid = objid
+      ${qualifiedNameSql('seqrelid')}, ${sequenceOptions}) FROM pg_depend JOIN pg_sequence ON seqrelid = objid
       WHERE classid = 'pg_class'::regclass AND refclassid = classid AND refobjid = attrelid AND refobjsubid = attnum AND deptype = 'i')
   ), ', ' ORDER BY attnum), '') FROM pg_attribute WHERE attrelid = ${oid} AND attnum > 0 AND NOT attisdropped)`;
 
-const parents = `(SELECT string_agg(${qualified('inhparent')}, ', ' ORDER BY inhseqno) FROM pg_inherits WHERE inhrelid = o.oid)`;
+const parentTablesSql = `(SELECT string_agg(${qualifiedNameSql('inhparent')}, ', ' ORDER BY inhseqno) FROM pg_inherits WHERE inhrelid = o.oid)`;
 
 const createTable = `ARRAY[concat_ws(' ', 'CREATE TABLE', identity,
-    CASE WHEN relispartition THEN format('PARTITION OF %s %s', ${parents}, pg_get_expr(relpartbound, o.oid))
-      ELSE concat('(', ${columnsOf('o.oid')}, ')', ' INHERITS (' || ${parents} || ')') END,
+    CASE WHEN relispartition THEN format('PARTITION OF %s %s', ${parentTablesSql}, pg_get_expr(relpartbound, o.oid))
+      ELSE concat('(', ${columnsOf('o.oid')}, ')', ' INHERITS (' || ${parentTablesSql} || ')') END,
     'PARTITION BY ' || pg_get_partkeydef(o.oid))]
-  || ARRAY(SELECT format('ALTER SEQUENCE %s OWNED BY %s.%I', ${qualified('objid')}, identity, attname)
+  || ARRAY(SELECT format('ALTER SEQUENCE %s OWNED BY %s.%I', ${qualifiedNameSql('objid')}, identity, attname)
     FROM pg_depend JOIN pg_sequence ON seqrelid = objid JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
     WHERE classid = 'pg_class'::regclass AND refclassid = classid AND refobjid = o.oid AND deptype = 'a' ORDER BY attnum)
   || ARRAY(SELECT format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', identity) WHERE relrowsecurity)
@@ -65,7 +65,7 @@ const createPolicy = `ARRAY[concat_ws(' ', 'CREATE POLICY', identity, CASE WHEN 
   'TO ' || (SELECT string_agg(role::regrole::text, ', ') FROM unnest(polroles) role WHERE role <> 0),
   'USING (' || pg_get_expr(polqual, polrelid) || ')', 'WITH CHECK (' || pg_get_expr(polwithcheck, polrelid) || ')')]`;
 
-interface Source {
+interface CatalogSource {
   readonly catalog: string;
   readonly where?: string;
   /** An SQL expression for the array of CREATE statements. May use the catalog row `o` and the object's `type` and `identity`. */
@@ -73,17 +73,17 @@ interface Source {
   readonly drop?: string;
 }
 
-const constraint = {
+const constraintSource = {
   catalog: 'pg_constraint',
-  create: `ARRAY[format('ALTER TABLE %s ADD CONSTRAINT %I %s', ${qualified('conrelid')}, conname, pg_get_constraintdef(o.oid))]`,
-  drop: `format('ALTER TABLE IF EXISTS %s DROP CONSTRAINT IF EXISTS %I CASCADE', ${qualified('conrelid')}, conname)`,
+  create: `ARRAY[format('ALTER TABLE %s ADD CONSTRAINT %I %s', ${qualifiedNameSql('conrelid')}, conname, pg_get_constraintdef(o.oid))]`,
+  drop: `format('ALTER TABLE IF EXISTS %s DROP CONSTRAINT IF EXISTS %I CASCADE', ${qualifiedNameSql('conrelid')}, conname)`,
 };
 
 /**
  * Lists the system catalogs to search, in dependency order: an object depends only on those of earlier entries, or on older ones of the
  * same entry. Excludes the lab's own triggers and functions.
  */
-function sourcesOf(mark: string): readonly Source[] {
+function sourcesOf(mark: string): readonly CatalogSource[] {
   // Skip NOT VALID constraints on migrated tables: each restore drops and re-adds them, which gives them a new OID.
   const own = `conrelid <> 0 AND conislocal AND conparentid = 0 AND (convalidated OR conrelid > ${mark})`;
   return [
@@ -97,14 +97,14 @@ function sourcesOf(mark: string): readonly Source[] {
       create: `ARRAY(SELECT format('CREATE SEQUENCE %s AS %s %s', identity, seqtypid::regtype, ${sequenceOptions}) FROM pg_sequence WHERE seqrelid = o.oid)`,
     },
     { catalog: 'pg_class', where: `relkind IN ('r', 'p', 'f')`, create: `CASE WHEN relkind <> 'f' THEN ${createTable} END` },
-    { ...constraint, where: `${own} AND contype IN ('p', 'u', 'c', 'x')` },
+    { ...constraintSource, where: `${own} AND contype IN ('p', 'u', 'c', 'x')` },
     {
       catalog: 'pg_class',
       where: `relkind IN ('v', 'm')`,
       create: `ARRAY[format('CREATE %s %s AS %s', upper(type), identity, pg_get_viewdef(o.oid))]`,
     },
     { catalog: 'pg_class', where: `relkind IN ('i', 'I')`, create: `ARRAY[replace(pg_get_indexdef(o.oid), ' ON ONLY ', ' ON ')]` },
-    { ...constraint, where: `${own} AND contype = 'f'` },
+    { ...constraintSource, where: `${own} AND contype = 'f'` },
     { catalog: 'pg_trigger', where: `tgname !~ '^netsplit_'`, create: 'ARRAY[pg_get_triggerdef(o.oid)]' },
     { catalog: 'pg_rewrite', create: 'ARRAY[pg_get_ruledef(o.oid)]' },
     { catalog: 'pg_policy', create: createPolicy },
@@ -116,7 +116,7 @@ function sourcesOf(mark: string): readonly Source[] {
  * The FROM and WHERE clauses that select a catalog's additions. Skips objects that are created and dropped with their owner, such as a
  * constraint's index or an extension's function.
  */
-const from = ({ catalog, where = 'true' }: Source, mark: string) => `
+const fromClause = ({ catalog, where = 'true' }: CatalogSource, mark: string) => `
   FROM ${catalog} o, pg_identify_object('${catalog}'::regclass, o.oid, 0)
   WHERE o.oid > ${mark} AND ${where} AND identity !~ '(^| on )pg_(temp|toast)' AND NOT EXISTS (
     SELECT FROM pg_depend WHERE classid = '${catalog}'::regclass AND objid = o.oid AND objsubid = 0 AND deptype IN ('e', 'i', 'P'))`;
@@ -125,7 +125,7 @@ const from = ({ catalog, where = 'true' }: Source, mark: string) => `
 export function additionsSql(mark: string): string {
   const selects = sourcesOf(mark).map(
     (source, rank) =>
-      `SELECT ${rank}, o.oid, type, ${source.drop ?? `format('DROP %s IF EXISTS %s CASCADE', upper(type), identity)`}, ${source.create} ${from(source, mark)}`,
+      `SELECT ${rank}, o.oid, type, ${source.drop ?? `format('DROP %s IF EXISTS %s CASCADE', upper(type), identity)`}, ${source.create} ${fromClause(source, mark)}`,
   );
   return `(SELECT json_agg(json_build_object('kind', kind, 'drop', down, 'create', up) ORDER BY rank, oid)
     FROM (${selects.join(' UNION ALL ')}) additions (rank, oid, kind, down, up))`;
@@ -143,20 +143,20 @@ export function mayHaveAdditionsSql(mark: string): string {
 
 /** An SQL expression for a hash that changes whenever the additions do, or an empty string if there are none. */
 export function fingerprintSql(mark: string): string {
-  const selects = sourcesOf(mark).map((source) => `SELECT o.oid || ':' || o.xmin ${from(source, mark)}`);
+  const selects = sourcesOf(mark).map((source) => `SELECT o.oid || ':' || o.xmin ${fromClause(source, mark)}`);
   const columns = `SELECT attrelid || ':' || a.xmin FROM pg_attribute a JOIN pg_class r ON r.oid = attrelid
     WHERE attrelid > ${mark} AND attnum > 0 AND relpersistence <> 't' AND relkind = 'r'`;
   return `(SELECT coalesce(md5(string_agg(item, ',' ORDER BY item)), '') FROM (${[...selects, columns].join(' UNION ALL ')}) items (item))`;
 }
 
 /** Returns the additions in `some` that `others` lacks or defines differently. */
-export function without(some: Additions, others: Additions): readonly Addition[] {
+export function subtractAdditions(some: Additions, others: Additions): readonly Addition[] {
   const present = new Set(others.additions?.map((addition) => JSON.stringify(addition)));
   return (some.additions ?? []).filter((addition) => !present.has(JSON.stringify(addition)));
 }
 
 export function dropStatement(additions: readonly Addition[]): string {
-  return block([
+  return doBlock([
     `SET LOCAL lock_timeout = '20s'`,
     'SET LOCAL client_min_messages = error',
     ...additions.map(({ drop }) => `EXECUTE ${literal(drop)}`),

@@ -59,9 +59,9 @@ export const relationsSql = (versionsTables: readonly string[], mark: string) =>
 const keyColumns =
   '(SELECT json_agg(attname ORDER BY array_position(conkey, attnum)) FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (conkey))';
 
-const owned = `classid = 'pg_class'::regclass AND refclassid = classid AND deptype IN ('a', 'i')`;
+const ownedByColumnSql = `classid = 'pg_class'::regclass AND refclassid = classid AND deptype IN ('a', 'i')`;
 
-const tables = `
+const tablesSql = `
   SELECT json_build_object(
     'sql', sql,
     'name', ${nameOf('c.oid')},
@@ -73,7 +73,7 @@ const tables = `
       AND attstorage IN ('x', 'e') AND atttypmod NOT BETWEEN 0 AND 676),
     'primaryKey', (SELECT ${keyColumns} FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p'),
     'serial', (SELECT min(s.sql) FROM pg_constraint, pg_depend, relations s WHERE conrelid = c.oid AND contype = 'p'
-      AND ${owned} AND refobjid = c.oid AND conkey = ARRAY[refobjsubid::int2] AND s.oid = objid AND s.role = 'sequence'),
+      AND ${ownedByColumnSql} AND refobjid = c.oid AND conkey = ARRAY[refobjsubid::int2] AND s.oid = objid AND s.role = 'sequence'),
     'foreignKeys', (SELECT json_agg(json_build_object('columns', ${keyColumns}, 'table', ${nameOf('confrelid')}) ORDER BY conname)
       FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f'))
   FROM relations c WHERE role = 'table' ORDER BY sql`;
@@ -84,7 +84,7 @@ const tables = `
  */
 const feedsOnlyItsColumn = `EXISTS (
   SELECT FROM pg_depend JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
-  WHERE ${owned} AND objid = c.oid AND atttypid IN ('int4'::regtype, 'int8'::regtype)
+  WHERE ${ownedByColumnSql} AND objid = c.oid AND atttypid IN ('int4'::regtype, 'int8'::regtype)
     AND NOT EXISTS (SELECT FROM pg_depend d JOIN pg_attrdef e ON e.oid = d.objid
       WHERE d.classid = 'pg_attrdef'::regclass AND d.refclassid = 'pg_class'::regclass AND d.refobjid = c.oid
         AND pg_get_expr(adbin, adrelid) !~ '^nextval[(][^()]*[)]$')
@@ -95,26 +95,26 @@ const feedsOnlyItsColumn = `EXISTS (
     AND NOT EXISTS (SELECT FROM padding p WHERE strpos(prosrc, (SELECT relname FROM pg_class WHERE oid = c.oid)) > 0
       OR strpos(lower(prosrc), 'new.' || attname) > 0 AND EXISTS (SELECT FROM pg_trigger WHERE tgrelid = attrelid AND tgfoid = p.oid)))`;
 
-const sequences = (mark: string) => `
+const sequencesSql = (mark: string) => `
   SELECT json_build_object(
     'sql', sql, 'isId', seqincrement > 0 AND seqmin < ${idRange.first} AND seqmax >= ${idRange.end} AND ${feedsOnlyItsColumn})
   FROM relations c JOIN pg_sequence ON seqrelid = c.oid WHERE role = 'sequence' ORDER BY greatest(c.oid, ${mark}), sql`;
 
-const uncompared = `
+const uncomparedTablesSql = `
   SELECT json_build_object('name', ${nameOf('c.oid')}, 'kind', role, 'changes', CASE
     WHEN relkind = 'f' OR NOT has_table_privilege(c.oid, 'SELECT') THEN NULL
     WHEN relispopulated THEN format('SELECT concat_ws('':'', count(*), sum(xmin::text::bigint)) FROM ONLY %s', sql)
     ELSE format('SELECT pg_relation_filenode(%s)::text', c.oid) END)
   FROM relations c WHERE role <> 'table' AND relkind <> 'S' ORDER BY sql`;
 
-const created = (mark: string) => `
+const createdObjectsSql = (mark: string) => `
   SELECT json_build_object('schema', nspname, 'table', relname) FROM (
     SELECT oid, nspname, NULL FROM pg_namespace WHERE oid > ${mark} AND nspname !~ '^pg_'
     UNION ALL SELECT c.oid, nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
     WHERE c.oid > ${mark} AND relkind IN ('r', 'p') AND NOT relispartition AND nspname !~ '^pg_'
   ) created (oid, nspname, relname) ORDER BY oid`;
 
-const unvalidated = `
+const fromNotValidConstraints = `
   FROM pg_constraint, LATERAL (SELECT CASE conrelid WHEN 0 THEN 'DOMAIN ' || contypid::regtype ELSE 'TABLE ' || conrelid::regclass END) t (target)
   WHERE NOT convalidated AND conislocal AND conparentid = 0`;
 
@@ -123,13 +123,13 @@ const unvalidated = `
  * for the table.
  */
 export const validateStatement = `DO $$ DECLARE command text; BEGIN
-  FOR command IN SELECT format('ALTER %s VALIDATE CONSTRAINT %I', target, conname) ${unvalidated}
+  FOR command IN SELECT format('ALTER %s VALIDATE CONSTRAINT %I', target, conname) ${fromNotValidConstraints}
     AND contype = 'c' AND conrelid IN (SELECT oid FROM pg_class WHERE relname = 'oban_jobs') LOOP
     BEGIN EXECUTE command; EXCEPTION WHEN OTHERS THEN NULL; END;
   END LOOP;
 END $$`;
 
-const obstacles = `
+const restoreObstaclesSql = `
   SELECT json_build_object('off', format('ALTER TABLE ONLY %s DISABLE %s', sql, hook),
     'on', format('ALTER TABLE ONLY %s ENABLE %s %s', sql, CASE mode WHEN 'A' THEN 'ALWAYS' END, hook))
   FROM relations c, LATERAL (
@@ -148,13 +148,13 @@ const obstacles = `
   UNION ALL
   SELECT json_build_object('off', format('ALTER %s DROP CONSTRAINT %I', target, conname),
     'on', format('ALTER %s ADD CONSTRAINT %I %s', target, conname, pg_get_constraintdef(oid)))
-  ${unvalidated}`;
+  ${fromNotValidConstraints}`;
 
 /**
  * Grants missing privileges, and stops publishing deletes where that makes DELETE fail: on a table whose replica identity is missing or
  * lacks a column that the publication needs.
  */
-const repairs = `
+const accessRepairsSql = `
   SELECT to_json(format('GRANT %s ON %s TO %s', privilege, sql, relowner::regrole))
   FROM relations c, unnest(CASE role WHEN 'table' THEN ARRAY['SELECT'] WHEN 'sequence' THEN ARRAY['SELECT', 'UPDATE'] END) privilege
   WHERE NOT has_table_privilege(relowner, c.oid, privilege)
@@ -170,7 +170,15 @@ const repairs = `
 /** Builds a query that returns a `Catalog` as JSON. Objects with an OID above `mark` were added after the migrations. */
 export function catalogQuery(versionsTables: readonly string[], mark: string): string {
   const versions = `SELECT sql FROM relations WHERE role = 'table of migration versions' ORDER BY sql`;
-  const lists = { tables, sequences: sequences(mark), versions, uncompared, created: created(mark), obstacles, repairs };
+  const lists = {
+    tables: tablesSql,
+    sequences: sequencesSql(mark),
+    versions,
+    uncompared: uncomparedTablesSql,
+    created: createdObjectsSql(mark),
+    obstacles: restoreObstaclesSql,
+    repairs: accessRepairsSql,
+  };
   return `
   WITH relations AS MATERIALIZED (${relationsSql(versionsTables, mark)}),
     padding AS MATERIALIZED (SELECT oid, prosrc FROM pg_proc WHERE oid >= 16384 AND prosrc ~* '(lpad|to_char) *[(]')

@@ -1,20 +1,20 @@
 /** Reads and restores the contents of one PostgreSQL scratch database. */
 import { LabError } from '../../error';
-import type { Part } from '../adapter';
-import type { Columns, Created, Row, Scratch, Table, Uncompared } from '../database';
+import type { ScratchAdapter } from '../adapter';
+import type { Columns, CreatedObject, Row, Scratch, Table, UncomparedTable } from '../database';
 import { withIdsInRange } from '../unmoved-ids';
-import { type Additions, additionsSql, createStatement, dropStatement, markQuery, without } from './additions';
+import { type Additions, additionsSql, createStatement, dropStatement, oidWatermarkQuery, subtractAdditions } from './additions';
 import { type Catalog, type CatalogTable, catalogQuery, columnsQuery, validateStatement } from './catalog';
-import { block, body, literal } from './quote';
+import { doBlock, literal, plpgsqlBody } from './quote';
 import {
   additionsFunction,
   additionsQuery,
-  type Contents,
   changesQuery,
   fingerprintQuery,
   idRangesStatement,
-  type Migrated,
+  type MigratedState,
   mayHaveAdditionsQuery,
+  type PostgresSnapshot,
   restoreStatements,
   rowsQuery,
   snapshotQuery,
@@ -24,7 +24,7 @@ import {
 /** Runs a statement and returns the first column of its rows. On failure, `advice` is prepended to the server's message. */
 export type Query = (sql: string, advice?: string) => Promise<readonly string[]>;
 
-export interface Connected extends Omit<Scratch, 'snapshotQuery'> {
+export interface ScratchConnection extends Omit<Scratch, 'snapshotQuery'> {
   readonly versionsTables: readonly string[];
   readonly query: Query;
   /** Runs a statement on the server's maintenance database. */
@@ -40,7 +40,7 @@ const tableOf = ({ name, primaryKey, foreignKeys, unbounded }: CatalogTable): Ta
   ...(unbounded && { unbounded }),
 });
 
-export class ScratchDatabase implements Part {
+export class ScratchDatabase implements ScratchAdapter {
   /** Cached, and refreshed by `rows`, `snapshot`, `restore` and `moveIds`. */
   catalog: Catalog;
   readonly scratch: Scratch;
@@ -52,8 +52,8 @@ export class ScratchDatabase implements Part {
   readonly #prepared = new Map<string, string>();
 
   private constructor(
-    readonly connected: Connected,
-    private readonly migrated: Migrated,
+    readonly connected: ScratchConnection,
+    private readonly migrated: MigratedState,
   ) {
     this.catalog = migrated.catalog;
     const { id, repos, name } = connected;
@@ -61,9 +61,9 @@ export class ScratchDatabase implements Part {
   }
 
   /** Call it after the migrations. */
-  static async open(connected: Connected): Promise<ScratchDatabase> {
+  static async open(connected: ScratchConnection): Promise<ScratchDatabase> {
     await connected.query(validateStatement);
-    const [mark = '0'] = await connected.query(markQuery);
+    const [mark = '0'] = await connected.query(oidWatermarkQuery);
     const catalog = await readCatalog(connected, mark);
     const [found = '{}'] = await connected.query(`SELECT coalesce(${versionsSql(catalog.versions)}, '{}')::text`);
     const versions = { ...Object.fromEntries(catalog.versions.map((sql) => [sql, []])), ...JSON.parse(found) };
@@ -81,7 +81,7 @@ export class ScratchDatabase implements Part {
     return this.catalog.tables.map(tableOf);
   }
 
-  get created(): readonly Created[] {
+  get created(): readonly CreatedObject[] {
     return this.catalog.created;
   }
 
@@ -101,10 +101,10 @@ export class ScratchDatabase implements Part {
 
   async restore(snapshot: string): Promise<boolean> {
     const { id, query } = this.connected;
-    const wanted: Contents = JSON.parse(snapshot);
+    const wanted: PostgresSnapshot = JSON.parse(snapshot);
     await this.#refresh();
     const present: Additions = this.#fingerprint === '' ? {} : JSON.parse(await this.#run('additions', additionsQuery(this.migrated)));
-    const [surplus, missing] = [without(present, wanted), without(wanted, present)];
+    const [surplus, missing] = [subtractAdditions(present, wanted), subtractAdditions(wanted, present)];
     const advice = `cannot create again what was added to the scratch database of ${id} after its migrations. Create it in a migration.`;
     const unknown = missing.find(({ create }) => !create || create.includes(null));
     if (unknown) throw new LabError(`${advice}\n\n    ${unknown.drop.replace(/^DROP (.*) IF EXISTS (.*) CASCADE$/s, '$1 $2')}`);
@@ -114,7 +114,7 @@ export class ScratchDatabase implements Part {
     if (surplus.length + missing.length > 0) await this.#refresh();
     // Use a stored function, which caches its query plans: a scenario restores the same rows before each schedule.
     if (this.#restores !== this.#fingerprint + snapshot) {
-      const code = literal(body(restoreStatements(this.catalog, this.migrated, wanted)));
+      const code = literal(plpgsqlBody(restoreStatements(this.catalog, this.migrated, wanted)));
       await query(`CREATE OR REPLACE FUNCTION pg_temp.netsplit_restore() RETURNS void LANGUAGE plpgsql AS ${code}`, this.#cannotRestore);
       this.#restores = this.#fingerprint + snapshot;
     }
@@ -123,12 +123,12 @@ export class ScratchDatabase implements Part {
   }
 
   withSchemaOf(snapshot: string, extended: string): string {
-    const [own, other]: [Contents, Contents] = [JSON.parse(snapshot), JSON.parse(extended)];
+    const [own, other]: [PostgresSnapshot, PostgresSnapshot] = [JSON.parse(snapshot), JSON.parse(extended)];
     const versions = Object.keys(this.migrated.versions).map((table) => [
       table,
       [own, other].flatMap((each) => each.versions?.[table] ?? []),
     ]);
-    const additions = [...(own.additions ?? []), ...without(other, own)];
+    const additions = [...(own.additions ?? []), ...subtractAdditions(other, own)];
     return JSON.stringify({ ...own, additions, versions: Object.fromEntries(versions) });
   }
 
@@ -157,7 +157,7 @@ export class ScratchDatabase implements Part {
     return JSON.parse((await this.connected.query(columnsQuery))[0] ?? '{}');
   }
 
-  async uncompared(): Promise<readonly Uncompared[]> {
+  async uncompared(): Promise<readonly UncomparedTable[]> {
     const changes: Record<string, string> = JSON.parse(await this.#run('changes', changesQuery(this.catalog)));
     return this.catalog.uncompared.map(({ name, kind }) => ({ name, kind, version: changes[name] }));
   }
@@ -191,7 +191,7 @@ export class ScratchDatabase implements Part {
   }
 }
 
-async function readCatalog({ id, query, versionsTables }: Connected, mark: string): Promise<Catalog> {
+async function readCatalog({ id, query, versionsTables }: ScratchConnection, mark: string): Promise<Catalog> {
   const catalog: Catalog = JSON.parse((await query(catalogQuery(versionsTables, mark)))[0] ?? '');
   const hidden = catalog.tables.find(({ restricted }) => restricted);
   if (hidden)
@@ -201,7 +201,7 @@ async function readCatalog({ id, query, versionsTables }: Connected, mark: strin
     );
   if (catalog.repairs.length > 0)
     await query(
-      block(catalog.repairs),
+      doBlock(catalog.repairs),
       `the user of ${id} does not own all tables and publications of the scratch database. Use their owner.`,
     );
   return catalog;

@@ -3,14 +3,14 @@ import { LabError } from '../../error';
 import { request } from '../../nodes/protocol';
 import type { Run } from '../../nodes/run';
 import type { Vm } from '../../nodes/vm';
-import { counterpartOf, type Empty, explain, type Route, routeOf, versionsTablesOf } from '../adapter';
-import { type Group, serverOf } from '../plan';
+import { counterpartOf, type DatabaseRoute, rethrowWithAdvice, routeOf, type UnmigratedScratch, versionsTablesOf } from '../adapter';
+import { type RepoGroup, serverOf } from '../plan';
 import { abandonedQuery, dropStatements, isScratchName, lockStatement, newScratchName } from './ownership';
 import { literal } from './quote';
-import { type Connected, type Query, ScratchDatabase } from './scratch';
+import { type Query, type ScratchConnection, ScratchDatabase } from './scratch';
 
-export interface OnServer extends Empty {
-  readonly database: Connected;
+export interface PostgresScratch extends UnmigratedScratch {
+  readonly database: ScratchConnection;
 }
 
 const connect = request<{ id: string; repo: string; database: string | null }, null>('Netsplit.Database', 'connect');
@@ -27,29 +27,29 @@ const lockingSessionsQuery = (database: string) => `
   SELECT DISTINCT pid::text FROM pg_locks JOIN pg_database ON pg_database.oid = database
   WHERE locktype = 'advisory' AND granted AND datname = ${literal(database)}`;
 
-async function freeConnectionsOf(parts: readonly OnServer[]): Promise<number> {
+async function freeConnectionsOf(parts: readonly PostgresScratch[]): Promise<number> {
   const free = await Promise.all(parts.map(({ database }) => database.queryServer(freeConnectionsQuery)));
   return Math.min(...free.flat().map(Number));
 }
 
 /** Covers a Repo's pools on two nodes plus the lab's own connections, which may not all be open yet. */
-const leastPerRepo = 22;
+const minConnectionsPerRepo = 22;
 
-export async function connectionsOf(parts: readonly OnServer[]): Promise<{ own: number; free: number }> {
+export async function connectionsOf(parts: readonly PostgresScratch[]): Promise<{ own: number; free: number }> {
   let own = 0;
   for (const { name, repos, queryServer } of parts.map(({ database }) => database)) {
     const [open] = await queryServer(`SELECT count(*)::text FROM pg_stat_activity WHERE datname = ${literal(name)}`);
-    own += Math.max(Number(open), repos.length * leastPerRepo);
+    own += Math.max(Number(open), repos.length * minConnectionsPerRepo);
   }
   return { own, free: await freeConnectionsOf(parts) };
 }
 
 /** PostgreSQL copies a database only while nobody is connected to it. */
-export async function templateOf(run: Run, keeper: Vm, parts: readonly OnServer[]) {
+export async function templateOf(run: Run, keeper: Vm, parts: readonly PostgresScratch[]) {
   return {
     repos: parts.flatMap(({ route }) => route.repos).length,
     freeConnections: await freeConnectionsOf(parts),
-    async copy(poolLimit: number, existing: readonly Route[]) {
+    async copy(poolLimit: number, existing: readonly DatabaseRoute[]) {
       const all = parts.map((part) => ({ ...part, shared: counterpartOf(part.route, existing)?.scratch, name: newScratchName() }));
       const copies = all.filter(({ shared }) => !shared);
       for (const { database, name } of copies) {
@@ -60,7 +60,9 @@ export async function templateOf(run: Run, keeper: Vm, parts: readonly OnServer[
             sql: `CREATE DATABASE ${name} TEMPLATE ${database.name}`,
             drop: dropStatements(name),
           })
-          .catch(explain(() => `cannot copy the scratch database of ${database.id}. Close other connections to ${database.name}.`));
+          .catch(
+            rethrowWithAdvice(() => `cannot copy the scratch database of ${database.id}. Close other connections to ${database.name}.`),
+          );
       }
       const routes = all.map(({ route, shared, name }) => ({
         ...route,
@@ -88,20 +90,21 @@ async function dropScratch(run: Run, queryServer: Query, name: string): Promise<
     .catch(() => run.signal.throwIfAborted());
 }
 
-export async function createDatabase(run: Run, keeper: Vm, group: Group): Promise<OnServer> {
+export async function createDatabase(run: Run, keeper: Vm, group: RepoGroup): Promise<PostgresScratch> {
   const [{ name: repo, target }] = group;
   const [name, server] = [newScratchName(), serverOf(target)];
   const open = async (id: string, database: string | null): Promise<Query> => {
     await keeper
       .call(connect, { id, repo, database })
       .catch(
-        explain(
+        rethrowWithAdvice(
           () => `cannot connect to PostgreSQL at ${server} as ${repo} is configured. Start the server, or correct the configuration.`,
         ),
       );
     const failed = `a statement on the scratch database of ${repo} failed. Check the server at ${server}.`;
     const adviceOf = (advice: string) => (reason: string) => (/ConnectionError|admin_shutdown|\(exit\)/.test(reason) ? failed : advice);
-    return async (sql, advice = failed) => (await keeper.call(query, { id, sql }).catch(explain(adviceOf(advice)))).map(([value]) => value);
+    return async (sql, advice = failed) =>
+      (await keeper.call(query, { id, sql }).catch(rethrowWithAdvice(adviceOf(advice)))).map(([value]) => value);
   };
 
   const queryServer = await open(`server ${name}`, null);
@@ -124,7 +127,7 @@ export async function createDatabase(run: Run, keeper: Vm, group: Group): Promis
   await queryServer(lockStatement(name));
   await keeper
     .call(create, { id: `server ${name}`, repo, database: name, drop: dropStatements(name) })
-    .catch(explain(() => `cannot create the scratch database at ${server}. Check that \`mix ecto.create\` works for ${repo}.`));
+    .catch(rethrowWithAdvice(() => `cannot create the scratch database at ${server}. Check that \`mix ecto.create\` works for ${repo}.`));
   // No commit needs to wait for the disk, unless logical replication reads it from there.
   if (walLevel !== 'logical') await queryServer(`ALTER DATABASE ${name} SET synchronous_commit = off`);
   const openScratch = async () => {

@@ -2,10 +2,10 @@
 import { idRange } from '../../history/ids';
 import { type Additions, additionsSql, fingerprintSql, mayHaveAdditionsSql } from './additions';
 import { type Catalog, relationsSql } from './catalog';
-import { block, literal } from './quote';
+import { doBlock, literal } from './quote';
 
 /** A parsed snapshot. Rows are in PostgreSQL's text format, which round-trips every type. A sequence is `[last_value, is_called]`. */
-export interface Contents extends Additions {
+export interface PostgresSnapshot extends Additions {
   readonly tables: Readonly<Record<string, readonly string[]>> | null;
   readonly sequences: Readonly<Record<string, readonly [string, boolean]>> | null;
   /** The columns of each added table, quoted and in order. A generated column is `null`. */
@@ -15,7 +15,7 @@ export interface Contents extends Additions {
 }
 
 /** A database as its migrations left it. */
-export interface Migrated {
+export interface MigratedState {
   readonly catalog: Catalog;
   /** Objects with a higher OID were added after the migrations. */
   readonly mark: string;
@@ -26,33 +26,33 @@ export interface Migrated {
 }
 
 /** Dynamic SQL: an expression that runs the query text computed by the expression `query`, and yields its single value. */
-const evaluated = (query: string) => `convert_from(decode((xpath('/row/v/text()', query_to_xml(
+const dynamicQuerySql = (query: string) => `convert_from(decode((xpath('/row/v/text()', query_to_xml(
   'SELECT encode(convert_to((' || ${query} || ')::text, ''UTF8''), ''hex'') AS v', false, true, '')))[1]::text, 'hex'), 'UTF8')`;
 
 /** A JSON object of the values that are not NULL. `more` is a query for further keys and values. */
-function objectOf(entries: readonly (readonly [key: string, query: string])[], more?: string): string {
+function jsonObjectSql(entries: readonly (readonly [key: string, query: string])[], more?: string): string {
   const values = entries.map(([key, query]) => `(${literal(key)}, (${query}))`).join(', ');
   const parts = [...(entries.length > 0 ? [`VALUES ${values}`] : []), ...(more ? [more] : [])];
   if (parts.length === 0) return 'NULL::json';
   return `(SELECT json_object_agg(k, v) FROM (${parts.join(' UNION ALL ')} OFFSET 0) entries (k, v) WHERE v IS NOT NULL)`;
 }
 
-const isNotAmong = (versions: readonly string[]) => `version::text <> ALL (ARRAY[${versions.map(literal).join(', ')}]::text[])`;
+const versionNotInSql = (versions: readonly string[]) => `version::text <> ALL (ARRAY[${versions.map(literal).join(', ')}]::text[])`;
 
 /** An SQL expression for the migration versions in these tables, except the `known` ones, as JSON. */
-export function versionsSql(tables: readonly string[], known: Migrated['versions'] = {}): string {
-  return objectOf(tables.map((sql) => [sql, `SELECT json_agg(version::text) FROM ${sql} WHERE ${isNotAmong(known[sql] ?? [])}`]));
+export function versionsSql(tables: readonly string[], known: MigratedState['versions'] = {}): string {
+  return jsonObjectSql(tables.map((sql) => [sql, `SELECT json_agg(version::text) FROM ${sql} WHERE ${versionNotInSql(known[sql] ?? [])}`]));
 }
 
 /**
  * Builds a query that returns `PostgresSnapshot` as JSON. The query looks up added objects when it runs, so it sees those of its own open
  * transaction.
  */
-export function snapshotQuery({ catalog, mark, additions, versions }: Migrated): string {
+export function snapshotQuery({ catalog, mark, additions, versions }: MigratedState): string {
   const read = (role: string, all: readonly { readonly sql: string }[], query: (sql: string) => string) =>
-    objectOf(
+    jsonObjectSql(
       all.map(({ sql }) => [sql, query(sql)]),
-      `SELECT sql, ${evaluated(`format(${literal(query('%s'))}, sql)`)}::json FROM added WHERE role = '${role}'`,
+      `SELECT sql, ${dynamicQuerySql(`format(${literal(query('%s'))}, sql)`)}::json FROM added WHERE role = '${role}'`,
     );
   return `
   WITH added AS MATERIALIZED (${relationsSql([''], mark)} AND c.oid > ${mark})
@@ -71,13 +71,13 @@ export function snapshotQuery({ catalog, mark, additions, versions }: Migrated):
  * call, even if nothing was added.
  */
 export const additionsFunction = (signature: string, mark: string) =>
-  block([
+  doBlock([
     `CREATE FUNCTION ${signature} RETURNS json STABLE LANGUAGE plpgsql AS ${literal(`BEGIN RETURN ${additionsSql(mark)}; END`)}`,
     `GRANT EXECUTE ON FUNCTION ${signature} TO PUBLIC`,
   ]);
 
 /** Returns `Additions` as JSON. */
-export const additionsQuery = ({ additions }: Migrated) => `SELECT json_build_object('additions', ${additions})::text`;
+export const additionsQuery = ({ additions }: MigratedState) => `SELECT json_build_object('additions', ${additions})::text`;
 
 export const mayHaveAdditionsQuery = (mark: string) => `SELECT ${mayHaveAdditionsSql(mark)}::text`;
 
@@ -87,18 +87,18 @@ export const fingerprintQuery = (mark: string) => `SELECT ${fingerprintSql(mark)
  * Converts row `t` to `jsonb`. Escapes of NUL and of surrogates become literal text, because `json` accepts NUL and unpaired surrogates and
  * `jsonb` does not.
  */
-const storable = `regexp_replace(to_json(t.*)::text, ${literal(String.raw`(?<!\\)((?:\\\\)*)\\(?=u0000|u[dD][89a-fA-F])`)}, ${literal(String.raw`\1\\\\`)}, 'g')::jsonb`;
+const rowAsJsonbSql = `regexp_replace(to_json(t.*)::text, ${literal(String.raw`(?<!\\)((?:\\\\)*)\\(?=u0000|u[dD][89a-fA-F])`)}, ${literal(String.raw`\1\\\\`)}, 'g')::jsonb`;
 
 /** Returns the rows by `CatalogTable.sql` as JSON. */
 export function rowsQuery({ tables }: Catalog): string {
   const row = (hasJson: boolean) =>
-    `(SELECT coalesce(json_object_agg(key, value), '{}') FROM jsonb_each_text(${hasJson ? storable : 'to_jsonb(t.*)'}))`;
-  return `SELECT coalesce(${objectOf(tables.map(({ sql, hasJson }) => [sql, `SELECT json_agg(${row(hasJson)}) FROM ONLY ${sql} t`]))}, '{}')::text`;
+    `(SELECT coalesce(json_object_agg(key, value), '{}') FROM jsonb_each_text(${hasJson ? rowAsJsonbSql : 'to_jsonb(t.*)'}))`;
+  return `SELECT coalesce(${jsonObjectSql(tables.map(({ sql, hasJson }) => [sql, `SELECT json_agg(${row(hasJson)}) FROM ONLY ${sql} t`]))}, '{}')::text`;
 }
 
 /** Builds a query that returns a JSON object with a token for each uncompared table, which changes when the table does. */
 export function changesQuery({ uncompared }: Catalog): string {
-  return `SELECT coalesce(${objectOf(uncompared.flatMap(({ name, changes }) => (changes ? [[name, changes] as const] : [])))}, '{}')::text`;
+  return `SELECT coalesce(${jsonObjectSql(uncompared.flatMap(({ name, changes }) => (changes ? [[name, changes] as const] : [])))}, '{}')::text`;
 }
 
 /** Moves each sequence to its own range, starting with range number `first`. A sequence that is already beyond it stays. */
@@ -107,7 +107,7 @@ export function idRangesStatement(sequences: readonly string[], first: number): 
     .map((sql, index) => ({ sql, start: idRange.first + (first + index) * idRange.size }))
     .filter(({ start }) => start < idRange.end)
     .map(({ sql, start }) => `PERFORM setval(${literal(sql)}, greatest(last_value, ${start})) FROM ${sql}`);
-  return block(statements);
+  return doBlock(statements);
 }
 
 /**
@@ -116,8 +116,8 @@ export function idRangesStatement(sequences: readonly string[], first: number): 
  */
 export function restoreStatements(
   { tables, sequences, obstacles }: Catalog,
-  { versions }: Migrated,
-  contents: Contents,
+  { versions }: MigratedState,
+  contents: PostgresSnapshot,
 ): readonly string[] {
   const together = (statements: readonly string[]) =>
     statements.length === 0 ? [] : [`WITH ${statements.map((sql, index) => `s${index} AS (${sql})`).join(', ')} SELECT 1 INTO done`];
@@ -138,7 +138,7 @@ export function restoreStatements(
     ...obstacles.map(({ on }) => on),
     // A migration whose tables are gone must run again.
     ...Object.entries(versions).map(
-      ([sql, known]) => `DELETE FROM ${sql} WHERE ${isNotAmong([...known, ...(contents.versions?.[sql] ?? [])])}`,
+      ([sql, known]) => `DELETE FROM ${sql} WHERE ${versionNotInSql([...known, ...(contents.versions?.[sql] ?? [])])}`,
     ),
     ...sequences.map(({ sql }) => {
       const [value, isCalled] = contents.sequences?.[sql] ?? [];

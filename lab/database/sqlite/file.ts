@@ -3,23 +3,23 @@ import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { LabError } from '../../error';
 import { type NoArgument, request } from '../../nodes/protocol';
-import { type Create, type Empty, explain, routeOf, versionsTablesOf } from '../adapter';
+import { type CreateScratch, rethrowWithAdvice, routeOf, type UnmigratedScratch, versionsTablesOf } from '../adapter';
 import { type Field, ScratchFile } from './scratch';
 
 const agent = 'Netsplit.Database.SQLite';
 const create = request<{ repo: string; file: string }, null>(agent, 'create');
 const query = request<{ file: string; sql: string }, string | number>(agent, 'query');
 const execute = request<{ file: string; sql: string }, null>(agent, 'execute');
-const types = request<NoArgument, readonly Field[]>(agent, 'types');
+const listFieldTypes = request<NoArgument, readonly Field[]>(agent, 'types');
 
-export const createFile: Create<Empty> = async (run, keeper, group) => {
+export const createFile: CreateScratch<UnmigratedScratch> = async (run, keeper, group) => {
   const [{ name: id }] = group;
   const file = path.join(mkdtempSync(path.join(run.directory, 'sqlite-')), 'scratch.db');
   run.progress(`Creating the scratch file ${file}`);
   await keeper
     .call(create, { repo: id, file })
-    .catch(explain(() => `cannot create the scratch file. Check that \`mix ecto.create\` works for ${id}.`));
-  const failed = explain(
+    .catch(rethrowWithAdvice(() => `cannot create the scratch file. Check that \`mix ecto.create\` works for ${id}.`));
+  const failed = rethrowWithAdvice(
     () =>
       `cannot read or restore the scratch file of ${id}. ` +
       'Only a migration may alter or drop the tables of the migrations, and neither the application nor its tests may delete the file.',
@@ -35,5 +35,5 @@ export const createFile: Create<Empty> = async (run, keeper, group) => {
 
   const route = routeOf(group, file);
   const known = { id, repos: route.repos, name: file, versionsTables: versionsTablesOf(group) };
-  return { route, open: async () => ScratchFile.open({ ...known, ...connection, fields: await keeper.call(types, {}) }) };
+  return { route, open: async () => ScratchFile.open({ ...known, ...connection, fields: await keeper.call(listFieldTypes, {}) }) };
 };

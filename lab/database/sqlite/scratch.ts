@@ -1,12 +1,12 @@
 /** Reads and restores the contents of one SQLite scratch file. */
-import type { Part } from '../adapter';
-import type { Columns, Created, Row, Scratch, Table, Uncompared } from '../database';
+import type { ScratchAdapter } from '../adapter';
+import type { Columns, CreatedObject, Row, Scratch, Table, UncomparedTable } from '../database';
 import { withIdsInRange } from '../unmoved-ids';
 import {
   type Catalog,
   catalogQuery,
   type FileContents,
-  hasCounter,
+  hasMovableCounter,
   hasRows,
   idRangesScript,
   restoreScript,
@@ -33,7 +33,7 @@ export interface OpenFile extends Omit<Scratch, 'snapshotQuery'> {
   execute(sql: string): Promise<unknown>;
 }
 
-export class ScratchFile implements Part {
+export class ScratchFile implements ScratchAdapter {
   readonly scratch: Scratch;
   /** Cached, and refreshed by `rows`, `restore` and `moveIds`. */
   #catalog: Catalog;
@@ -65,7 +65,7 @@ export class ScratchFile implements Part {
     return this.#catalog.tables.filter((table) => hasRows(table) && !this.file.versionsTables.includes(table.name));
   }
 
-  get created(): readonly Created[] {
+  get created(): readonly CreatedObject[] {
     return this.#catalog.tables.filter(({ name }) => !this.#isMigrated(name)).map(({ name }) => ({ schema: 'main', table: name }));
   }
 
@@ -75,7 +75,7 @@ export class ScratchFile implements Part {
 
   async moveIds(which: 'migrated' | 'added', first: number): Promise<number> {
     await this.#refresh();
-    const all = this.#compared.filter(hasCounter).map(({ name }) => name);
+    const all = this.#compared.filter(hasMovableCounter).map(({ name }) => name);
     const chosen = all.filter((name) => this.#isMigrated(name) === (which === 'migrated'));
     if (chosen.length > 0) await this.file.execute(idRangesScript(chosen, first));
     this.#moved = new Set(all);
@@ -137,7 +137,7 @@ export class ScratchFile implements Part {
     return this.#types.get(`${table}.${column}`) ?? '';
   }
 
-  async uncompared(): Promise<readonly Uncompared[]> {
+  async uncompared(): Promise<readonly UncomparedTable[]> {
     const opaque = this.#catalog.tables.filter(({ kind }) => kind === 'opaque');
     return opaque.map(({ name }) => ({ name, kind: 'virtual table without rows of its own', version: undefined }));
   }

@@ -13,7 +13,7 @@ export interface SchemaObject {
  * `table` is an ordinary table. A virtual table is `stored` if its rows are in the file, `derived` if it indexes another table, and
  * otherwise `opaque`.
  */
-type Kind = 'table' | 'stored' | 'derived' | 'opaque';
+type TableKind = 'table' | 'stored' | 'derived' | 'opaque';
 
 export interface FileContents {
   readonly dialect: 'sqlite';
@@ -23,7 +23,7 @@ export interface FileContents {
   readonly columns: Readonly<Record<string, readonly string[]>>;
   /** The last id of each table with AUTOINCREMENT; absent if no such table was ever created. */
   readonly counters?: Readonly<Record<string, string>>;
-  readonly virtual: Readonly<Record<string, Kind>>;
+  readonly virtual: Readonly<Record<string, TableKind>>;
   /** The tables of migration versions. */
   readonly versionsTables: readonly string[];
   readonly hasTriggers: boolean;
@@ -35,7 +35,7 @@ export interface Catalog {
   readonly objects: readonly SchemaObject[];
   readonly tables: readonly {
     readonly name: string;
-    readonly kind: Kind;
+    readonly kind: TableKind;
     readonly sql: string;
     /** Whether the table has an `INTEGER PRIMARY KEY`, which SQLite numbers automatically. */
     readonly isNumbered: boolean;
@@ -49,12 +49,12 @@ export interface Catalog {
 /** Full-text indexes refer to rows by rowid, so snapshots include this column if the file has a virtual table. It is never compared. */
 export const rowid = '_rowid_';
 
-const boolean = (condition: string) => `json(iif(${condition}, 'true', 'false'))`;
-const exists = (condition: string) => `EXISTS (SELECT 1 FROM sqlite_master WHERE ${condition})`;
-const hasCounters = exists("name = 'sqlite_sequence'");
+const jsonBooleanSql = (condition: string) => `json(iif(${condition}, 'true', 'false'))`;
+const schemaObjectExistsSql = (condition: string) => `EXISTS (SELECT 1 FROM sqlite_master WHERE ${condition})`;
+const hasCounters = schemaObjectExistsSql("name = 'sqlite_sequence'");
 
 /** CTEs that list the schema, except SQLite's internal tables and the shadow tables of virtual tables. */
-const schema = `
+const schemaCtes = `
   listed AS MATERIALIZED (SELECT name, type, wr FROM pragma_table_list WHERE schema = 'main'),
   objects AS MATERIALIZED (SELECT type, name, sql FROM sqlite_master
     WHERE name NOT GLOB 'sqlite_*' AND tbl_name NOT IN (SELECT name FROM listed WHERE type = 'shadow') ORDER BY rowid),
@@ -64,16 +64,16 @@ const schema = `
       WHEN replace(sql, ' ', '') LIKE '%content=%' THEN 'derived' ELSE 'stored' END AS kind
     FROM objects o JOIN listed t ON t.name = o.name WHERE o.type = 'table')`;
 
-const objects = (condition: string) =>
+const schemaObjectsSql = (condition: string) =>
   `json((SELECT json_group_array(json_object('type', type, 'name', name, 'sql', sql)) FROM objects WHERE ${condition}))`;
 
-const isNumbered = `NOT wr AND (SELECT upper(group_concat(type)) FROM pragma_table_info(t.name) WHERE pk) IS 'INTEGER'`;
+const hasIntegerKeySql = `NOT wr AND (SELECT upper(group_concat(type)) FROM pragma_table_info(t.name) WHERE pk) IS 'INTEGER'`;
 
 /** Returns a `Catalog` as JSON. */
 export const catalogQuery = `
-  WITH ${schema}
-  SELECT json_object('objects', ${objects('1')}, 'hasCounters', ${boolean(hasCounters)}, 'tables', json((
-    SELECT json_group_array(json_object('name', name, 'kind', kind, 'sql', sql, 'isNumbered', ${boolean(`kind = 'table' AND ${isNumbered}`)},
+  WITH ${schemaCtes}
+  SELECT json_object('objects', ${schemaObjectsSql('1')}, 'hasCounters', ${jsonBooleanSql(hasCounters)}, 'tables', json((
+    SELECT json_group_array(json_object('name', name, 'kind', kind, 'sql', sql, 'isNumbered', ${jsonBooleanSql(`kind = 'table' AND ${hasIntegerKeySql}`)},
       'columns', json(iif(kind = 'opaque', '[]', (SELECT json_group_array(name) FROM pragma_table_info(t.name)))),
       'primaryKey', json(iif(kind <> 'table', '[]', (SELECT json_group_array(name) FROM (SELECT name FROM pragma_table_info(t.name) WHERE pk ORDER BY pk)))),
       'foreignKeys', json((SELECT json_group_array(json(reference)) FROM (
@@ -95,11 +95,11 @@ export function snapshotQuery(migrated: Catalog, versionsTables: readonly string
   const empty = migrated.tables.filter(hasRows).map(({ name }) => `iif(EXISTS (SELECT 1 FROM ${identifier(name)}), '', ${literal(name)})`);
   const counters = ", '$.counters', json((SELECT json_group_object(name, CAST(seq AS TEXT)) FROM sqlite_sequence))";
   return `
-  WITH ${schema},
+  WITH ${schemaCtes},
     filled AS MATERIALIZED (SELECT * FROM tables WHERE kind IN ('table', 'stored') AND name NOT IN (${empty.join(', ')})),
     fields AS (
       SELECT name AS owner, '${rowid}' AS field FROM filled t WHERE EXISTS (SELECT 1 FROM listed WHERE type = 'virtual')
-        AND iif(kind = 'table', NOT wr AND NOT (${isNumbered}), sql LIKE '%using%fts%')
+        AND iif(kind = 'table', NOT wr AND NOT (${hasIntegerKeySql}), sql LIKE '%using%fts%')
       UNION ALL SELECT t.name, c.name FROM filled t, pragma_table_info(t.name) c),
     parts AS MATERIALIZED (SELECT owner, json_group_array(field) AS names,
       group_concat(replace(${literal(literalSql)}, '@', printf('"%w"', field)), ' || '','' || ') AS expression FROM fields GROUP BY owner)
@@ -107,8 +107,8 @@ export function snapshotQuery(migrated: Catalog, versionsTables: readonly string
       'columns', json((SELECT json_group_object(owner, json(names)) FROM parts)),
       'virtual', json((SELECT json_group_object(name, kind) FROM tables WHERE kind <> 'table')),
       'versionsTables', json_array(${versionsTables.map(literal).join(', ')}),
-      'hasTriggers', ${boolean(exists("type = 'trigger'"))},
-      'added', ${objects(`name NOT IN (${migrated.objects.map(({ name }) => literal(name)).join(', ')})`)}))
+      'hasTriggers', ${jsonBooleanSql(schemaObjectExistsSql("type = 'trigger'"))},
+      'added', ${schemaObjectsSql(`name NOT IN (${migrated.objects.map(({ name }) => literal(name)).join(', ')})`)}))
     || iif(${hasCounters}, ${literal(counters)}, '')
     || ', ''$.tables'', json((SELECT json_group_object(column1, json(column2)) FROM (VALUES ('''', ''[]'')'
     || coalesce((SELECT group_concat(printf(', (%Q, (SELECT json_group_array(%s) FROM "%w" NOT INDEXED))', owner, expression, owner), '') FROM parts), '')
@@ -116,7 +116,7 @@ export function snapshotQuery(migrated: Catalog, versionsTables: readonly string
 }
 
 /** Whether the table has an AUTOINCREMENT counter that the lab may move. A key with a CHECK constraint might not allow nine-digit ids. */
-export function hasCounter({ sql, isNumbered, primaryKey }: Catalog['tables'][number]): boolean {
+export function hasMovableCounter({ sql, isNumbered, primaryKey }: Catalog['tables'][number]): boolean {
   const text = sql.toLowerCase().replace(/["`\s]/g, '');
   const isLimited = ['=', '<', 'between', 'in('].some((operator) => text.includes(`check(${primaryKey[0]?.toLowerCase()}${operator}`));
   return isNumbered && /\bAUTOINCREMENT\b/i.test(sql) && !isLimited;

@@ -1,21 +1,21 @@
 /** Marks the spans that show a failure, which are drawn in red. */
 import type { Span } from '../../../core/picture/types';
 import type { Label } from '../../history/drill';
-import type { Sighting } from '../../oracles/drill/index';
+import type { DetectedProblem } from '../../oracles/drill/index';
 import { isAlarming } from './spans';
 
 /** Tolerance for comparing times, since the oracles and the picture may see a change one look apart. */
-export const lookMs = 500;
+export const lookToleranceMs = 500;
 
 /** Whether `span` shows the problem at the time it was detected. The span's track must match the problem; `node` is the span's lane. */
-export function showsAt(span: Span, { problem, at }: Sighting, node?: Label): boolean {
+export function spanShowsProblem(span: Span, { problem, at }: DetectedProblem, node?: Label): boolean {
   const isWrong = isAlarming(span) || (span.kind === 'sees' && node !== undefined && problem.nodes.includes(node));
-  return isWrong && span.from <= at && at - lookMs <= span.to;
+  return isWrong && span.from <= at && at - lookToleranceMs <= span.to;
 }
 
 /** Sets `isBlamed` on spans, starting with the unbroken bad stretch that an oracle reported. Earlier bad spans may be by design. */
-export function withBlame(spans: readonly Span[], sightings: readonly Sighting[], node?: Label): readonly Span[] {
-  const shows = (span: Span) => sightings.some((sighting) => showsAt(span, sighting, node));
+export function withBlame(spans: readonly Span[], sightings: readonly DetectedProblem[], node?: Label): readonly Span[] {
+  const shows = (span: Span) => sightings.some((sighting) => spanShowsProblem(span, sighting, node));
   const kinds = new Set(spans.filter(shows).map(({ kind }) => kind));
   let first = spans.findIndex(shows);
   while (first > 0 && spans[first - 1]?.to === spans[first]?.from && spans[first - 1]?.kind === spans[first]?.kind) first--;

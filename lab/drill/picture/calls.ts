@@ -1,8 +1,8 @@
 /** Builds the row that shows when the drill's calls raised or exited on a node. */
-import { shortened } from '../../../core/text/words';
+import { truncateLine } from '../../../core/text/words';
 import type { DrillEvent } from '../../history/drill';
 import type { CallOutcome, CallOutline } from '../../history/traffic';
-import { type Change, hasEnded, longestDetail, record, type Value } from './spans';
+import { type Change, hasEnded, maxDetailLength, recordChange, type SpanValue } from './spans';
 
 /** Takes one node's events. A read is recorded only when its outcome changes, so its error is shown until its next outcome. */
 export function callChanges(events: readonly DrillEvent[], calls: readonly CallOutline[] = []): readonly Change[] {
@@ -13,17 +13,22 @@ export function callChanges(events: readonly DrillEvent[], calls: readonly CallO
       const { since, at, outcomes } = event;
       const others = failing.filter(({ call, key }) => !outcomes.some((outcome) => outcome.call === call && outcome.key === key));
       const all = [...others, ...outcomes.filter(({ error }) => error !== undefined)];
-      record(changes, Math.max(Math.min(since, at - 1), changes.at(-1)?.at ?? 0), describe(all, calls));
+      recordChange(changes, Math.max(Math.min(since, at - 1), changes.at(-1)?.at ?? 0), describe(all, calls));
       failing = all.filter(({ call }) => calls[call]?.role === 'read');
     } else if (event.type === 'node' && hasEnded(event.state)) failing = [];
     else continue;
-    record(changes, event.at, describe(failing, calls));
+    recordChange(changes, event.at, describe(failing, calls));
   }
   return changes;
 }
 
-function describe([first]: readonly CallOutcome[], calls: readonly CallOutline[]): Value | undefined {
+function describe([first]: readonly CallOutcome[], calls: readonly CallOutline[]): SpanValue | undefined {
   if (!first) return undefined;
-  const text = shortened(calls[first.call]?.text ?? 'a call', 60);
-  return { kind: 'raises', label: `${text} fails`, short: 'failing', detail: shortened(`${text} fails: ${first.error}`, longestDetail) };
+  const text = truncateLine(calls[first.call]?.text ?? 'a call', 60);
+  return {
+    kind: 'raises',
+    label: `${text} fails`,
+    short: 'failing',
+    detail: truncateLine(`${text} fails: ${first.error}`, maxDetailLength),
+  };
 }

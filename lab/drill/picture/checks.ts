@@ -1,25 +1,25 @@
 /** Builds the tracks for cluster-wide checks: membership views, the observed value, `always` invariants and hanging calls. */
 
-import { counted, shortened } from '../../../core/text/words';
+import { countWithNoun, truncateLine } from '../../../core/text/words';
 import { consoleLabel, type DrillHistory, type Label, type Look, type Observation, type Timeline } from '../../history/drill';
 import { type Baseline, viewKey } from '../../oracles/drill/baseline';
 import { mustSurvive } from '../../oracles/drill/observed';
 import { nodeOf } from '../../oracles/drill/state';
 import { viewText } from '../../oracles/drill/views';
 import { exclusiveReadsOf } from './reads';
-import { record, recordOnNodes, type Track, type Value } from './spans';
+import { recordChange, recordOnNodes, type SpanValue, type Track } from './spans';
 
 /** One check at one moment. */
-interface Reading extends Pick<Track, 'title' | 'isAbout'> {
-  readonly summary: Value;
-  readonly byNode: ReadonlyMap<Label, Value>;
+interface CheckReading extends Pick<Track, 'title' | 'isAbout'> {
+  readonly summary: SpanValue;
+  readonly byNode: ReadonlyMap<Label, SpanValue>;
 }
 
-const longestValue = 60;
-const agreed: Value = { kind: 'agree' };
-const disagreed: Value = { kind: 'wrong', label: 'nodes disagree', short: 'disagree' };
+const maxValueLength = 60;
+const agreementValue: SpanValue = { kind: 'agree' };
+const disagreementValue: SpanValue = { kind: 'wrong', label: 'nodes disagree', short: 'disagree' };
 
-export function checksOf(timeline: Timeline, history: DrillHistory, baseline: Baseline): readonly Track[] {
+export function checkTracksOf(timeline: Timeline, history: DrillHistory, baseline: Baseline): readonly Track[] {
   const looks = new Map<Label, Look>();
   const tracks = new Map<string, Track>();
   let expected: Observation | undefined;
@@ -34,12 +34,17 @@ export function checksOf(timeline: Timeline, history: DrillHistory, baseline: Ba
     );
     calls = new Map(ids.map((id) => [id, calls.get(id) ?? event.at]));
     const isHanging = (id: string) => event.at - (calls.get(id) ?? event.at) >= 1000;
-    const readings = [...views(looks, baseline), ...observed(looks, expected, baseline), ...broken(looks), ...hanging(looks, isHanging)];
+    const readings = [
+      ...viewReadings(looks, baseline),
+      ...observationReadings(looks, expected, baseline),
+      ...brokenInvariantReadings(looks),
+      ...hangingCallReadings(looks, isHanging),
+    ];
     const byTitle = new Map(readings.map((reading) => [reading.title, reading]));
     for (const { title, isAbout } of readings)
       if (!tracks.has(title)) tracks.set(title, { title, isAbout, names: 0, summary: [], byNode: new Map() });
     for (const [title, track] of tracks) {
-      record(track.summary, event.at, byTitle.get(title)?.summary);
+      recordChange(track.summary, event.at, byTitle.get(title)?.summary);
       recordOnNodes(track.byNode, event.at, byTitle.get(title)?.byNode ?? new Map());
     }
   }
@@ -47,7 +52,7 @@ export function checksOf(timeline: Timeline, history: DrillHistory, baseline: Ba
 }
 
 /** Groups the items that `read` extracts from each look by title, then by node. */
-function collect<Item>(
+function groupByTitleAndNode<Item>(
   looks: ReadonlyMap<Label, Look>,
   read: (look: Look) => readonly (readonly [string, Item])[],
 ): [string, Map<Label, Item>][] {
@@ -57,18 +62,18 @@ function collect<Item>(
   return [...found];
 }
 
-function mapped<Item>(items: ReadonlyMap<Label, Item>, toValue: (item: Item) => Value): ReadonlyMap<Label, Value> {
+function mapValues<Item>(items: ReadonlyMap<Label, Item>, toValue: (item: Item) => SpanValue): ReadonlyMap<Label, SpanValue> {
   return new Map([...items].map(([node, item]) => [node, toValue(item)]));
 }
 
 /** Compares membership views across nodes. Except for `:pg` and trackers, a view that never spanned nodes is local and is skipped. */
-function views(looks: ReadonlyMap<Label, Look>, { sharedViews }: Baseline): readonly Reading[] {
-  const found = collect(looks, (look) =>
+function viewReadings(looks: ReadonlyMap<Label, Look>, { sharedViews }: Baseline): readonly CheckReading[] {
+  const found = groupByTitleAndNode(looks, (look) =>
     look.views
       .filter((view) => view.kind === 'pg' || view.kind === 'tracker' || sharedViews.has(viewKey(view)))
       .map((view) => [viewText(view), view] as const),
   );
-  return found.flatMap(([subject, seen]): readonly Reading[] => {
+  return found.flatMap(([subject, seen]): readonly CheckReading[] => {
     const [view] = seen.values();
     if (!view) return [];
     const about: Pick<Track, 'title' | 'isAbout'> = {
@@ -78,36 +83,41 @@ function views(looks: ReadonlyMap<Label, Look>, { sharedViews }: Baseline): read
     // Nodes omit empty groups and a stopped Mnesia, so treat a missing view of these kinds as empty.
     const nodes = view.kind === 'pg' || view.kind === 'mnesia' ? looks.keys() : seen.keys();
     const members = new Map([...nodes].map((node) => [node, seen.get(node)?.members ?? []]));
-    if (new Set([...members.values()].map((each) => each.join('\n'))).size === 1) return [{ ...about, summary: agreed, byNode: new Map() }];
-    const byNode = mapped(members, (each) => ({
+    if (new Set([...members.values()].map((each) => each.join('\n'))).size === 1)
+      return [{ ...about, summary: agreementValue, byNode: new Map() }];
+    const byNode = mapValues(members, (each) => ({
       kind: 'sees',
-      label: shortened(`sees ${each.join(', ') || 'none'}`, 80),
+      label: truncateLine(`sees ${each.join(', ') || 'none'}`, 80),
       short: `sees ${each.length}`,
     }));
-    return [{ ...about, summary: disagreed, byNode }];
+    return [{ ...about, summary: disagreementValue, byNode }];
   });
 }
 
-function observed(looks: ReadonlyMap<Label, Look>, expected: Observation | undefined, baseline: Baseline): readonly Reading[] {
-  const textOf = (one: Observation) => ('text' in one ? one.text : 'error' in one ? one.error : counted(one.values.length, 'value'));
+function observationReadings(
+  looks: ReadonlyMap<Label, Look>,
+  expected: Observation | undefined,
+  baseline: Baseline,
+): readonly CheckReading[] {
+  const textOf = (one: Observation) => ('text' in one ? one.text : 'error' in one ? one.error : countWithNoun(one.values.length, 'value'));
   const digestOf = (one: Observation) => ('digest' in one ? one.digest : 'values' in one ? [...one.values].sort().join() : one.error);
-  const summaryOf = (all: readonly Observation[]): Value => {
+  const summaryOf = (all: readonly Observation[]): SpanValue => {
     if (all.some((one) => 'error' in one)) return { kind: 'wrong', label: 'cannot be read' };
     if (expected && all.some((one) => digestOf(one) !== digestOf(expected)))
-      return { kind: 'wrong', label: shortened(`changed from ${textOf(expected)}`, 60), short: 'changed' };
-    return new Set(all.map(digestOf)).size > 1 && !baseline.observationDrifts ? disagreed : agreed;
+      return { kind: 'wrong', label: truncateLine(`changed from ${textOf(expected)}`, 60), short: 'changed' };
+    return new Set(all.map(digestOf)).size > 1 && !baseline.observationDrifts ? disagreementValue : agreementValue;
   };
-  return collect(looks, (look) => (look.observed ? [['observed', look.observed] as const] : [])).map(([title, seen]) => {
+  return groupByTitleAndNode(looks, (look) => (look.observed ? [['observed', look.observed] as const] : [])).map(([title, seen]) => {
     const summary = summaryOf([...seen.values()]);
-    const byNode = mapped(seen, (one) => {
-      const text = (textOf(one).length > longestValue && differenceOf(one)) || textOf(one);
-      return { kind: 'sees', label: shortened(text, longestValue), short: shortened(text, 16) };
+    const byNode = mapValues(seen, (one) => {
+      const text = (textOf(one).length > maxValueLength && differenceOf(one)) || textOf(one);
+      return { kind: 'sees', label: truncateLine(text, maxValueLength), short: truncateLine(text, 16) };
     });
     return {
       title,
       isAbout: ({ kind }) => ['state-lost', 'state-differs', 'state-unreadable'].includes(kind),
       summary,
-      byNode: summary === agreed ? new Map() : byNode,
+      byNode: summary === agreementValue ? new Map() : byNode,
     };
   });
 }
@@ -126,17 +136,17 @@ function differenceOf(one: Observation): string | undefined {
   return elements ? `${verb} ${elements.count}: ${elements.some.join(', ')}` : undefined;
 }
 
-function broken(looks: ReadonlyMap<Label, Look>): readonly Reading[] {
-  return collect(looks, (look) => look.broken.map((name) => [name, name] as const)).map(([title, seen]) => ({
+function brokenInvariantReadings(looks: ReadonlyMap<Label, Look>): readonly CheckReading[] {
+  return groupByTitleAndNode(looks, (look) => look.broken.map((name) => [name, name] as const)).map(([title, seen]) => ({
     title,
     isAbout: ({ kind, subject }) => kind === 'always-false' && subject === `"${title}"`,
     summary: { kind: 'wrong', label: `false on ${[...seen.keys()].sort().join(', ')}`, short: 'false' },
-    byNode: mapped(seen, () => ({ kind: 'wrong', label: 'false' })),
+    byNode: mapValues(seen, () => ({ kind: 'wrong', label: 'false' })),
   }));
 }
 
-function hanging(looks: ReadonlyMap<Label, Look>, isHanging: (id: string) => boolean): readonly Reading[] {
-  const found = collect(looks, ({ processes }) =>
+function hangingCallReadings(looks: ReadonlyMap<Label, Look>, isHanging: (id: string) => boolean): readonly CheckReading[] {
+  const found = groupByTitleAndNode(looks, ({ processes }) =>
     Object.entries(processes).flatMap(([pid, { module, waits }]) =>
       waits && isHanging(pid + waits.id) ? [[module, waits.on] as const] : [],
     ),
@@ -145,6 +155,6 @@ function hanging(looks: ReadonlyMap<Label, Look>, isHanging: (id: string) => boo
     title: `${module} calls`,
     isAbout: ({ kind, subject }) => (kind === 'deadlock' || kind === 'stuck') && subject === module,
     summary: { kind: 'wrong', label: `blocked on ${[...seen.keys()].sort().join(', ')}`, short: 'blocked' },
-    byNode: mapped(seen, (callee) => ({ kind: 'wrong', label: callee ? `waits for node ${nodeOf(callee)}` : 'waits', short: 'waits' })),
+    byNode: mapValues(seen, (callee) => ({ kind: 'wrong', label: callee ? `waits for node ${nodeOf(callee)}` : 'waits', short: 'waits' })),
   }));
 }

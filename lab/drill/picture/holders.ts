@@ -1,21 +1,21 @@
 /** Builds the tracks that show which node held each name or role over time. Names held by the same module share a track. */
 
-import { counted, shortened } from '../../../core/text/words';
+import { countWithNoun, truncateLine } from '../../../core/text/words';
 import type { Label, Look, Pid, Process, Timeline } from '../../history/drill';
 import type { Baseline } from '../../oracles/drill/baseline';
 import type { ClusterState } from '../../oracles/drill/cluster-state';
 import { belongsToNode, subjectOf } from '../../oracles/drill/names';
 import type { Problem } from '../../oracles/drill/problem';
 import { isRole, liveHolders, liveProcesses, nodeOf, replay } from '../../oracles/drill/state';
-import { record, recordOnNodes, type Track, type Value } from './spans';
+import { recordChange, recordOnNodes, type SpanValue, type Track } from './spans';
 
-interface Group extends Pick<Track, 'summary' | 'byNode'> {
+interface NameGroup extends Pick<Track, 'summary' | 'byNode'> {
   readonly module: string | undefined;
-  readonly names: Name[];
+  readonly names: TrackedName[];
 }
 
 /** A registered name, a role, or an unregistered module that runs once per cluster. */
-interface Name {
+interface TrackedName {
   readonly key: string;
   readonly title: string;
   /** The `subject` that oracles use for this name in their problems. */
@@ -27,20 +27,28 @@ interface Name {
   isRetired: boolean;
 }
 
-const ofHolders: readonly Problem['kind'][] = ['overlap', 'two-holders', 'twin', 'runs-twice', 'no-holder', 'no-leader', 'runs-nowhere'];
+const holderProblemKinds: readonly Problem['kind'][] = [
+  'overlap',
+  'two-holders',
+  'twin',
+  'runs-twice',
+  'no-holder',
+  'no-leader',
+  'runs-nowhere',
+];
 
-function titleOf({ names, module }: Group): string {
+function titleOf({ names, module }: NameGroup): string {
   return (names.length > 1 ? module : names[0]?.title) ?? '';
 }
 
-export function holdersOf(timeline: Timeline, baseline: Baseline): readonly Track[] {
+export function holderTracksOf(timeline: Timeline, baseline: Baseline): readonly Track[] {
   // Unlike the oracles, keep the last look of a frozen or slow node, since it still holds its names.
   const looks = new Map<Label, Look>();
-  const groups = new Map<string, Group>();
-  const names = new Map<string, Name>();
+  const groups = new Map<string, NameGroup>();
+  const names = new Map<string, TrackedName>();
 
-  function add(name: Pick<Name, 'key' | 'title' | 'subject'>, module?: string): void {
-    const group: Group = groups.get(module ?? name.key) ?? { module, names: [], summary: [], byNode: new Map() };
+  function add(name: Pick<TrackedName, 'key' | 'title' | 'subject'>, module?: string): void {
+    const group: NameGroup = groups.get(module ?? name.key) ?? { module, names: [], summary: [], byNode: new Map() };
     const created = { ...name, holders: [], twins: [], isRetired: false };
     group.names.push(created);
     groups.set(module ?? name.key, group);
@@ -73,16 +81,16 @@ export function holdersOf(timeline: Timeline, baseline: Baseline): readonly Trac
       name.holders = held.get(name.key) ?? [];
       Object.assign(
         name,
-        fateOf(name, state, baseline, (pid) => (holding.has(pid) ? undefined : processes.get(pid))),
+        formerHolderStatus(name, state, baseline, (pid) => (holding.has(pid) ? undefined : processes.get(pid))),
       );
     }
-    for (const group of groups.values()) note(group, event.at);
+    for (const group of groups.values()) recordGroupState(group, event.at);
   }
   return [...groups.values()].map((group) => {
     const isNamed = ({ subject }: Problem) => group.names.some((name) => name.subject === subject);
     return {
       title: titleOf(group),
-      isAbout: (problem) => ofHolders.includes(problem.kind) && isNamed(problem),
+      isAbout: (problem) => holderProblemKinds.includes(problem.kind) && isNamed(problem),
       isNear: (problem) => (problem.module !== undefined && problem.module === group.module) || isNamed(problem),
       names: group.names.length,
       summary: group.summary,
@@ -99,12 +107,12 @@ function isRunning({ nodes }: ClusterState, node: Label): boolean {
  * Computes `twins` and `isRetired`, allowing for locks, jobs and standbys, which release names by design. `unnamed` returns a pid's process
  * if it is alive and holds no name.
  */
-function fateOf(
-  { key, title }: Name,
+function formerHolderStatus(
+  { key, title }: TrackedName,
   state: ClusterState,
   baseline: Baseline,
   unnamed: (pid: Pid) => Process | undefined,
-): Pick<Name, 'twins' | 'isRetired'> {
+): Pick<TrackedName, 'twins' | 'isRetired'> {
   const known = state.names.get(key);
   if (!known || baseline.transientNames.has(key) || !(known.isLasting || isRole(known)))
     return { twins: [], isRetired: known !== undefined };
@@ -115,7 +123,7 @@ function fateOf(
   return { twins, isRetired: belongsToNode(title) || known.last.some((pid) => known.exits.get(pid)?.finished) };
 }
 
-function note(group: Group, at: number): void {
+function recordGroupState(group: NameGroup, at: number): void {
   const counts = new Map<Label, Record<'holds' | 'shares' | 'twin', number>>();
   const count = (pid: Pid, kind: 'holds' | 'shares' | 'twin'): void => {
     const own = counts.get(nodeOf(pid)) ?? { holds: 0, shares: 0, twin: 0 };
@@ -128,14 +136,14 @@ function note(group: Group, at: number): void {
   }
   recordOnNodes(group.byNode, at, new Map([...counts].map(([node, own]) => [node, valueOnNode(group, node, own)])));
   const live = group.names.filter(({ holders, isRetired }) => holders.length > 0 || !isRetired);
-  record(group.summary, at, live.length > 0 ? summaryOf(group, live) : undefined);
+  recordChange(group.summary, at, live.length > 0 ? summaryOf(group, live) : undefined);
 }
 
-function valueOnNode(group: Group, node: Label, { holds, shares, twin }: Record<'holds' | 'shares' | 'twin', number>): Value {
+function valueOnNode(group: NameGroup, node: Label, { holds, shares, twin }: Record<'holds' | 'shares' | 'twin', number>): SpanValue {
   const kind = shares > 0 ? 'shares' : twin > 0 ? 'twin' : 'holds';
   const [only, second] = group.names;
   if (only && !second) {
-    const title = shortened(titleOf(group), 40);
+    const title = truncateLine(titleOf(group), 40);
     if (kind === 'holds') return { kind, label: title, detail: 'holds it' };
     if (kind === 'twin') return { kind, label: 'runs on without its name', short: 'unnamed' };
     const others = only.holders.map(nodeOf).filter((other) => other !== node);
@@ -143,13 +151,13 @@ function valueOnNode(group: Group, node: Label, { holds, shares, twin }: Record<
     return { kind, label: `${title}, ${short}`, short };
   }
   const count = holds + shares;
-  const all = counted(count, 'name');
+  const all = countWithNoun(count, 'name');
   if (kind === 'holds') return { kind, label: all, short: String(count) };
   const short = kind === 'shares' ? `${shares} held twice` : `${twin} unnamed`;
   return { kind, label: `${all}, ${short}`, short };
 }
 
-function summaryOf(group: Group, live: readonly Name[]): Value {
+function summaryOf(group: NameGroup, live: readonly TrackedName[]): SpanValue {
   const many = live.filter(({ holders }) => holders.length > 1);
   const none = live.filter(({ holders }) => holders.length === 0).length;
   if (many.length === 0 && none === 0) return { kind: 'one' };

@@ -1,24 +1,24 @@
 /** Builds a drill's picture from its history and result: a scene for each failure, and one for each scenario that did not fail. */
-import type { Failure, Picture, Place, Scenario, Scene, Stretch } from '../../../core/picture/types';
+import type { Failure, Picture, Place, Scenario, Scene, TimeRange } from '../../../core/picture/types';
 import type { DrillHistory, ScenarioName, Timeline } from '../../history/drill';
 import { outagesOf } from '../../oracles/drill/availability';
 import { baselineOf } from '../../oracles/drill/baseline';
 import { causesOf } from '../../oracles/drill/causes';
 import { type Examination, examine, type Problem } from '../../oracles/drill/index';
 import { isBroken } from '../../oracles/drill/lifecycle';
-import { mixtureOf } from '../../oracles/drill/mixture';
+import { judgeMixedVersions } from '../../oracles/drill/mixed-versions';
 import type { DrillFailure, DrillResult } from '../result';
-import { checksOf } from './checks';
-import { holdersOf } from './holders';
+import { checkTracksOf } from './checks';
+import { holderTracksOf } from './holders';
 import { sceneOf } from './scene';
 import type { Track } from './spans';
-import { verdictsOf } from './verdicts';
-import { type Blamed, writesOf } from './writes';
+import { fallbackTracksOf } from './verdicts';
+import { type BlamedWrites, writesOf } from './writes';
 
 export type { Picture };
 
 /** One run of a scenario. */
-interface Run extends Stretch {
+interface Run extends TimeRange {
   readonly scenario: ScenarioName;
   readonly timeline: Timeline;
   /** When the cluster's first node began to boot. */
@@ -26,9 +26,9 @@ interface Run extends Stretch {
 }
 
 /** How much time is shown before a scenario's first step. */
-const leadMs = 1000;
+const paddingMs = 1000;
 
-const ofWrites: readonly Problem['kind'][] = ['write-lost', 'write-duplicated', 'calls-fail', 'calls-keep-failing'];
+const writeProblemKinds: readonly Problem['kind'][] = ['write-lost', 'write-duplicated', 'calls-fail', 'calls-keep-failing'];
 
 /** `lineAt` returns the text of a line of the project, to show under a failure's headline. */
 export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (place: Place) => string | undefined): Picture {
@@ -43,25 +43,25 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
   const indexes = new Map<string, number>();
 
   /** Adds the scene if it is new, and returns its index. Without `hasFailed` no write is marked lost, since a later scenario lost it. */
-  function draw(run: Run, hasFailed: boolean, { from, to }: Stretch = run): number {
+  function draw(run: Run, hasFailed: boolean, { from, to }: TimeRange = run): number {
     const { timeline } = run;
     const key = `${runs.indexOf(run)} ${from} ${to}`;
     const known = indexes.get(key);
     if (known !== undefined) return known;
     const { tracks, examination } = studied.get(timeline) ?? {
-      tracks: [...holdersOf(timeline, baseline), ...checksOf(timeline, history, baseline)],
+      tracks: [...holderTracksOf(timeline, baseline), ...checkTracksOf(timeline, history, baseline)],
       examination: examine(history, timeline, baseline),
     };
     studied.set(timeline, { tracks, examination });
     // A deploy reports only version clashes, not problems that also occur with a single version.
-    const clashes = run.scenario === 'deploy' ? mixtureOf(history, timeline).clashes : undefined;
+    const clashes = run.scenario === 'deploy' ? judgeMixedVersions(history, timeline).clashes : undefined;
     const sightings = clashes ?? examination.sightings.filter(({ scenario }) => scenario === run.scenario);
     const reported = clashes?.filter((clash) => result.failures.some(({ at }) => at === clash.at));
     const headlines = reported ?? causesOf(sightings).map(({ sightings: [first] }) => first);
-    const blamesWrites = hasFailed && (clashes?.some(({ problem }) => ofWrites.includes(problem.kind)) ?? true);
+    const blamesWrites = hasFailed && (clashes?.some(({ problem }) => writeProblemKinds.includes(problem.kind)) ?? true);
     const writes = writesOf(timeline, blamesWrites ? blamedWrites(history, timeline, examination) : {});
     indexes.set(key, scenes.length);
-    const verdicts = verdictsOf(history, timeline, sightings, tracks, { from, to });
+    const verdicts = fallbackTracksOf(history, timeline, sightings, tracks, { from, to });
     const material = { drill: history.drill, events: timeline.events, tracks: [...tracks, ...verdicts], writes, sightings, headlines };
     return scenes.push(sceneOf(material, { from, to })) - 1;
   }
@@ -103,7 +103,7 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
 }
 
 /** Returns the writes to highlight. Includes every failing outage of a deploy, although the failure describes only the first. */
-function blamedWrites(history: DrillHistory, timeline: Timeline, { lost, duplicated }: Examination): Blamed {
+function blamedWrites(history: DrillHistory, timeline: Timeline, { lost, duplicated }: Examination): BlamedWrites {
   const failed = outagesOf(history, timeline).flatMap((outage) => (outage.isFailure ? outage.failed : []));
   return { lost, duplicated, failing: new Set(failed.map(({ value }) => value)) };
 }
@@ -128,9 +128,9 @@ function runsOf(timeline: Timeline): readonly Run[] {
     const end = ends[index]?.at ?? starts[index + 1]?.at ?? events.at(-1)?.at ?? at;
     const startsAtBoot = ['boot', 'boot-together', 'meet'].includes(scenario);
     const first = events.find((event) => event.type === 'step' && event.at >= Math.max(at, formed) && event.at < end)?.at;
-    const from = index === 0 && (startsAtBoot || first === undefined) ? origin : Math.max(origin, (first ?? at) - leadMs);
+    const from = index === 0 && (startsAtBoot || first === undefined) ? origin : Math.max(origin, (first ?? at) - paddingMs);
     // A node that exits at the very end needs room for its label, as does the last answer in a script.
     const last = events.some((event) => event.type === 'node' && isBroken(event.state) && event.at <= end) && index === starts.length - 1;
-    return { scenario, timeline, origin, from: Math.floor(from), to: Math.ceil(end + (last || scenario === 'steps' ? leadMs : 0)) };
+    return { scenario, timeline, origin, from: Math.floor(from), to: Math.ceil(end + (last || scenario === 'steps' ? paddingMs : 0)) };
   });
 }

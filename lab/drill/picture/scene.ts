@@ -1,18 +1,18 @@
 /** Lays out a time window of a cluster as one lane per node, with faults, crashes, the most relevant names, and writes. */
 
-import type { Cut, Lane, Mark, Row, Scene, Stretch } from '../../../core/picture/types';
-import { shortened } from '../../../core/text/words';
-import type { DrillEvent, Label, NodeState, Outline, Report } from '../../history/drill';
-import type { Sighting } from '../../oracles/drill/index';
+import type { Cut, Lane, Mark, Row, Scene, TimeRange } from '../../../core/picture/types';
+import { truncateLine } from '../../../core/text/words';
+import type { DrillEvent, DrillOutline, Label, NodeState, Report } from '../../history/drill';
+import type { DetectedProblem } from '../../oracles/drill/index';
 import { gaveUpText } from '../../oracles/drill/lifecycle';
-import { lookMs, showsAt, withBlame } from './blame';
+import { lookToleranceMs, spanShowsProblem, withBlame } from './blame';
 import { callChanges } from './calls';
 import { schemaChanges, versionChanges } from './deploy';
 import { answerChanges } from './script';
-import { type Change, isAlarming, longestDetail, slotOf, spansIn, type Track, thinned, type Value } from './spans';
+import { type Change, isAlarming, maxDetailLength, mergeDenseSpans, type SpanValue, slotOf, spansIn, type Track } from './spans';
 import { type Write, writeSpans } from './writes';
 
-const states: Readonly<Record<NodeState, Value>> = {
+const nodeStateValues: Readonly<Record<NodeState, SpanValue>> = {
   booting: { kind: 'changing', label: 'booting' },
   up: { kind: 'up' },
   frozen: { kind: 'frozen', label: 'frozen' },
@@ -26,33 +26,33 @@ const states: Readonly<Record<NodeState, Value>> = {
 };
 
 /** The data of one cluster from which scenes are built. */
-export interface Material {
-  readonly drill: Outline;
+export interface SceneInput {
+  readonly drill: DrillOutline;
   readonly events: readonly DrillEvent[];
   readonly tracks: readonly Track[];
   readonly writes: readonly Write[];
   /** The problems that the scene is to show. */
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly DetectedProblem[];
   /** The subset of `sightings` that appear as a failure's headline. */
-  readonly headlines: readonly Sighting[];
+  readonly headlines: readonly DetectedProblem[];
 }
 
-export function sceneOf(material: Material, window: Stretch): Scene {
+export function sceneOf(material: SceneInput, window: TimeRange): Scene {
   const { drill, events, writes } = material;
   const nodes = [...new Set(events.flatMap((event) => (event.type === 'node' ? [event.node] : [])))].sort(
     (a, b) => a.length - b.length || a.localeCompare(b),
   );
-  const ranked = rank(material, window);
+  const ranked = rankTracks(material, window);
   // Tracks that show a headline are exempt from the limit.
-  const first = (some: readonly Ranked[], most: number) => some.filter(({ isHeadline }, index) => isHeadline || index < most);
+  const first = (some: readonly RankedTrack[], most: number) => some.filter(({ isHeadline }, index) => isHeadline || index < most);
   const summarised = first(ranked, 6);
   const drawn = first(
     summarised.filter(({ track, isBlamed }) => track.byNode.size > 0 && (isBlamed || track.names > 0)),
     nodes.length > 5 ? 2 : 3,
   );
-  const rowOf = ({ track, own }: Ranked, node?: Label): Row => {
+  const rowOf = ({ track, own }: RankedTrack, node?: Label): Row => {
     const changes = node === undefined ? track.summary : (track.byNode.get(node) ?? []);
-    return { title: track.title, spans: thinned(withBlame(spansIn(changes, window), own, node), window) };
+    return { title: track.title, spans: mergeDenseSpans(withBlame(spansIn(changes, window), own, node), window) };
   };
   const lanes = nodes.map((node): Lane => {
     const own = events.filter((event) => 'node' in event && event.node === node);
@@ -61,8 +61,8 @@ export function sceneOf(material: Material, window: Stretch): Scene {
       { title: 'version', spans: spansIn(versionChanges(own, drill.from), window) },
       { title: 'database', spans: spansIn(own.flatMap(databaseChange), window) },
       ...drawn.map((each) => rowOf(each, node)),
-      { title: 'calls', spans: thinned(spansIn(callChanges(own, drill.calls), window), window) },
-      { title: 'steps', spans: thinned(spansIn(answerChanges(own), window), window) },
+      { title: 'calls', spans: mergeDenseSpans(spansIn(callChanges(own, drill.calls), window), window) },
+      { title: 'steps', spans: mergeDenseSpans(spansIn(answerChanges(own), window), window) },
       { title: 'writes', spans: writeSpans(written, window) },
     ];
     return {
@@ -78,30 +78,30 @@ export function sceneOf(material: Material, window: Stretch): Scene {
   return {
     ...window,
     cuts,
-    lanes: bySide(lanes.filter(isPresent), cuts.at(-1)),
+    lanes: sortLanesBySide(lanes.filter(isPresent), cuts.at(-1)),
     summaries: [schema, ...summarised.map((each) => rowOf(each))].filter(({ spans }) => spans.length > 0),
     namesNotDrawn: ranked.slice(summarised.length).reduce((sum, { track }) => sum + track.names, 0),
   };
 }
 
-interface Ranked {
+interface RankedTrack {
   readonly track: Track;
   /** The sightings whose problem this track depicts. */
-  readonly own: readonly Sighting[];
+  readonly own: readonly DetectedProblem[];
   readonly isBlamed: boolean;
   readonly isHeadline: boolean;
 }
 
 /** Sorts tracks by relevance: related to a failure, then temporarily wrong, then merely changed. Omits checks that always held. */
-function rank({ tracks, sightings, headlines }: Material, window: Stretch): readonly Ranked[] {
+function rankTracks({ tracks, sightings, headlines }: SceneInput, window: TimeRange): readonly RankedTrack[] {
   return tracks
     .flatMap((track) => {
       const spans = [track.summary, ...track.byNode.values()].flatMap((changes) => spansIn(changes, window));
       const wrong = spans.filter(isAlarming);
       const own = sightings.filter(({ problem }) => track.isAbout(problem));
-      const shown = own.filter((sighting) => wrong.some((span) => showsAt(span, sighting)));
+      const shown = own.filter((sighting) => wrong.some((span) => spanShowsProblem(span, sighting)));
       const [isBlamed, isHeadline] = [shown.length > 0, shown.some((sighting) => headlines.includes(sighting))];
-      if (track.names === 0 ? !isBlamed && wrong.every(({ from, to }) => to - from < lookMs) : spans.length === 0) return [];
+      if (track.names === 0 ? !isBlamed && wrong.every(({ from, to }) => to - from < lookToleranceMs) : spans.length === 0) return [];
       const isNear = own.length > 0 || sightings.some(({ problem }) => track.isNear?.(problem));
       const reasons = [isHeadline, isBlamed, isNear, wrong.length > 0 && track.names > 0, spans.some(({ to }) => to < window.to)];
       return [{ track, own, isBlamed, isHeadline, score: reasons.reduce((sum, holds) => 2 * sum + Number(holds), 0) }];
@@ -110,7 +110,7 @@ function rank({ tracks, sightings, headlines }: Material, window: Stretch): read
 }
 
 /** Puts the nodes of a side next to each other, so that one line shows the cut. */
-function bySide(lanes: readonly Lane[], cut: Cut | undefined): readonly Lane[] {
+function sortLanesBySide(lanes: readonly Lane[], cut: Cut | undefined): readonly Lane[] {
   const sideOf = (node: Label) => cut?.sides.find((side) => side.includes(node));
   const firstOf = ({ node }: Lane) => lanes.findIndex((lane) => sideOf(lane.node) === sideOf(node));
   return [...lanes].sort((a, b) => firstOf(a) - firstOf(b));
@@ -118,14 +118,14 @@ function bySide(lanes: readonly Lane[], cut: Cut | undefined): readonly Lane[] {
 
 function stateChange(event: DrillEvent): readonly Change[] {
   if (event.type !== 'node') return [];
-  const value = states[event.state];
+  const value = nodeStateValues[event.state];
   return [
     {
       at: event.at,
       value:
         event.reason === undefined
           ? value
-          : { ...value, detail: shortened(`${value.label ?? event.state}: ${event.reason}`, longestDetail) },
+          : { ...value, detail: truncateLine(`${value.label ?? event.state}: ${event.reason}`, maxDetailLength) },
     },
   ];
 }
@@ -152,7 +152,7 @@ function linkChange(event: DrillEvent): readonly Change<Omit<Cut, 'from' | 'to'>
 }
 
 /** Returns the point markers in the window. Crashes in the same time slot are merged into one. */
-function marksOf(events: readonly DrillEvent[], window: Stretch): readonly Mark[] {
+function marksOf(events: readonly DrillEvent[], window: TimeRange): readonly Mark[] {
   const marks = new Map<string, { readonly mark: Mark; readonly count: number }>();
   for (const event of events) {
     const mark = event.at >= window.from && event.at <= window.to ? markOf(event) : undefined;
@@ -174,7 +174,7 @@ function markOf(event: DrillEvent): Mark | undefined {
       : { at, kind: 'clock', label: offset, detail: `clock at ${offset}` };
   }
   const detail = event.type === 'report' ? describeReport(event.report) : undefined;
-  return detail === undefined ? undefined : { at, kind: 'crash', detail: shortened(detail, longestDetail) };
+  return detail === undefined ? undefined : { at, kind: 'crash', detail: truncateLine(detail, maxDetailLength) };
 }
 
 function describeReport(report: Report): string | undefined {

@@ -1,12 +1,12 @@
 /** Values that change over time, as spans that can be drawn. */
-import type { Span, SpanKind, Stretch } from '../../../core/picture/types';
+import type { Span, SpanKind, TimeRange } from '../../../core/picture/types';
 import type { Label, NodeState } from '../../history/drill';
 import type { Problem } from '../../oracles/drill/problem';
 
-export type Value = Omit<Span, 'from' | 'to'>;
+export type SpanValue = Omit<Span, 'from' | 'to'>;
 
 /** `value` holds from `at` until the next change. */
-export interface Change<Held = Value> {
+export interface Change<Held = SpanValue> {
   readonly at: number;
   readonly value: Held | undefined;
 }
@@ -26,27 +26,27 @@ export interface Track {
 }
 
 /** The number of time slots in a window. Details within one slot may be merged. */
-export const slots = 48;
+export const slotsPerWindow = 48;
 
-export const longestDetail = 160;
+export const maxDetailLength = 160;
 
 export function hasEnded(state: NodeState): boolean {
   return ['stopped', 'killed', 'exited', 'boot-failed'].includes(state);
 }
 
 /** Adds the value if it differs from the last one. */
-export function record(changes: Change[], at: number, value: Value | undefined): void {
+export function recordChange(changes: Change[], at: number, value: SpanValue | undefined): void {
   const last = changes.at(-1)?.value;
   if (last?.kind !== value?.kind || last?.label !== value?.label || last?.detail !== value?.detail) changes.push({ at, value });
 }
 
 /** Records each node's value. A node that is missing from `values` has its current value ended. */
-export function recordOnNodes(byNode: Track['byNode'], at: number, values: ReadonlyMap<Label, Value | undefined>): void {
+export function recordOnNodes(byNode: Track['byNode'], at: number, values: ReadonlyMap<Label, SpanValue | undefined>): void {
   for (const node of values.keys()) if (!byNode.has(node)) byNode.set(node, []);
-  for (const [node, changes] of byNode) record(changes, at, values.get(node));
+  for (const [node, changes] of byNode) recordChange(changes, at, values.get(node));
 }
 
-export function spansIn<Held>(changes: readonly Change<Held>[], window: Stretch): readonly (Held & Stretch)[] {
+export function spansIn<Held>(changes: readonly Change<Held>[], window: TimeRange): readonly (Held & TimeRange)[] {
   return changes.flatMap(({ at, value }, index) => {
     const [from, to] = [Math.max(at, window.from), Math.min(changes[index + 1]?.at ?? window.to, window.to)];
     return value !== undefined && (from < to || (from === to && index === changes.length - 1))
@@ -55,19 +55,19 @@ export function spansIn<Held>(changes: readonly Change<Held>[], window: Stretch)
   });
 }
 
-export function slotOf(at: number, { from, to }: Stretch): number {
-  return Math.max(0, Math.min(slots - 1, Math.floor((slots * (at - from)) / Math.max(1, to - from))));
+export function slotOf(at: number, { from, to }: TimeRange): number {
+  return Math.max(0, Math.min(slotsPerWindow - 1, Math.floor((slotsPerWindow * (at - from)) / Math.max(1, to - from))));
 }
 
-const alarming: readonly SpanKind[] = ['many', 'none', 'shares', 'twin', 'wrong', 'failing', 'lost', 'duplicated'];
+const alarmingKinds: readonly SpanKind[] = ['many', 'none', 'shares', 'twin', 'wrong', 'failing', 'lost', 'duplicated'];
 
-export function isAlarming({ kind }: Value): boolean {
-  return alarming.includes(kind);
+export function isAlarming({ kind }: SpanValue): boolean {
+  return alarmingKinds.includes(kind);
 }
 
 /** Merges the spans within each time slot if there are too many. A healthy span never hides an alarming one. */
-export function thinned(spans: readonly Span[], window: Stretch): readonly Span[] {
-  if (spans.length <= slots) return spans;
+export function mergeDenseSpans(spans: readonly Span[], window: TimeRange): readonly Span[] {
+  if (spans.length <= slotsPerWindow) return spans;
   const result: Span[] = [];
   for (const span of spans) {
     const last = result.at(-1);

@@ -1,13 +1,13 @@
 /** Builds fallback tracks from oracle results for problems that no other track shows, so that every headline is visible in the picture. */
-import type { SpanKind, Stretch } from '../../../core/picture/types';
-import { counted, shortened } from '../../../core/text/words';
+import type { SpanKind, TimeRange } from '../../../core/picture/types';
+import { countWithNoun, truncateLine } from '../../../core/text/words';
 import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/drill';
 import { causesOf } from '../../oracles/drill/causes';
-import { type Problem, problemsNow, type Sighting } from '../../oracles/drill/index';
+import { type DetectedProblem, type Problem, problemsNow } from '../../oracles/drill/index';
 import { cascadeMs } from '../../oracles/drill/lifecycle';
 import { nodesText } from '../../oracles/drill/text';
-import { showsAt } from './blame';
-import { type Change, record, recordOnNodes, spansIn, type Track, type Value } from './spans';
+import { spanShowsProblem } from './blame';
+import { type Change, recordChange, recordOnNodes, type SpanValue, spansIn, type Track } from './spans';
 
 interface Wording {
   readonly label: string | ((problem: Problem) => string);
@@ -44,16 +44,16 @@ const wordings: Readonly<Partial<Record<Problem['kind'], Wording>>> = {
   'write-missing': { label: 'missing', title: () => 'stored writes' },
 };
 
-export function verdictsOf(
+export function fallbackTracksOf(
   history: DrillHistory,
   timeline: Timeline,
-  sightings: readonly Sighting[],
+  sightings: readonly DetectedProblem[],
   others: readonly Track[],
-  window: Stretch,
+  window: TimeRange,
 ): readonly Track[] {
-  const groups = new Map<string, [Sighting, ...Sighting[]]>();
+  const groups = new Map<string, [DetectedProblem, ...DetectedProblem[]]>();
   const consequences = new Set(causesOf(sightings).flatMap((cause) => cause.consequences));
-  const exited = new Set(sightings.flatMap(({ problem }) => (isOfNode(problem) ? [problem.module] : [])));
+  const exited = new Set(sightings.flatMap(({ problem }) => (isNodeLifecycleProblem(problem) ? [problem.module] : [])));
   for (const sighting of sightings) {
     const { kind, module, subject } = sighting.problem;
     const key = `${kind} ${module ?? subject}`;
@@ -62,18 +62,20 @@ export function verdictsOf(
     if (kind !== 'unknown' && !isCovered && !groups.get(key)?.push(sighting)) groups.set(key, [sighting]);
   }
   const missing = [...groups.values()].filter((group) => !group.every((sighting) => isShown(sighting, others, window)));
-  const looks = missing.some(([{ lasting }]) => lasting) ? problemsOver(history, timeline, window) : [];
+  const looks = missing.some(([{ lasting }]) => lasting) ? problemsInWindow(history, timeline, window) : [];
   return missing.map((group) => {
     const [{ problem: first, lasting }] = group;
     const subjects = new Set(group.map(({ problem }) => problem.subject));
     const isAbout = ({ kind, subject }: Problem) => kind === first.kind && subjects.has(subject);
     const { title = (name: string) => name, isOfCluster } = wordings[first.kind] ?? {};
-    const name = subjects.size > 1 || isOfNode(first) ? (first.module ?? first.subject) : first.subject;
+    const name = subjects.size > 1 || isNodeLifecycleProblem(first) ? (first.module ?? first.subject) : first.subject;
     const track: Track = { title: title(name), isAbout, names: 0, summary: [], byNode: new Map() };
-    const changes = lasting ? looks.map(({ at, value = [] }) => ({ at, value: value.filter(isAbout) })) : stretchesOf(group, timeline);
+    const changes = lasting
+      ? looks.map(({ at, value = [] }) => ({ at, value: value.filter(isAbout) }))
+      : oneOffProblemRanges(group, timeline);
     for (const { at, value: problems = [] } of changes) {
       const nodes = isOfCluster ? [] : problems.flatMap((problem) => problem.nodes);
-      if (lasting || nodes.length === 0) record(track.summary, at, describe(problems, subjects.size > 1));
+      if (lasting || nodes.length === 0) recordChange(track.summary, at, describe(problems, subjects.size > 1));
       const on = (node: Label) => problems.filter((problem) => problem.nodes.includes(node));
       recordOnNodes(track.byNode, at, new Map([...new Set(nodes)].map((node) => [node, describe(on(node), subjects.size > 1, node)])));
     }
@@ -82,22 +84,23 @@ export function verdictsOf(
 }
 
 /** Whether the problem is a failed boot, exit or stop, which the node's state row already shows. */
-function isOfNode({ kind }: Problem): boolean {
+function isNodeLifecycleProblem({ kind }: Problem): boolean {
   return ['application-exits', 'boot-fails', 'boot-hangs', 'stop-hangs'].includes(kind);
 }
 
-function isShown(sighting: Sighting, tracks: readonly Track[], window: Stretch): boolean {
+function isShown(sighting: DetectedProblem, tracks: readonly Track[], window: TimeRange): boolean {
   const { problem } = sighting;
-  if (isOfNode(problem)) return problem.module === undefined || !wordings[problem.kind];
+  if (isNodeLifecycleProblem(problem)) return problem.module === undefined || !wordings[problem.kind];
   const own = tracks.filter((track) => track.isAbout(problem));
-  const shows = (changes: readonly Change[] = [], node?: Label) => spansIn(changes, window).some((span) => showsAt(span, sighting, node));
+  const shows = (changes: readonly Change[] = [], node?: Label) =>
+    spansIn(changes, window).some((span) => spanShowsProblem(span, sighting, node));
   if (wordings[problem.kind]?.isOfCluster || problem.nodes.length === 0)
     return own.some(({ summary, byNode }) => shows(summary) || [...byNode].some(([node, changes]) => shows(changes, node)));
   return problem.nodes.every((node) => own.some(({ byNode }) => shows(byNode.get(node), node)));
 }
 
 /** Re-runs the oracles at each look in the window that follows a change. Looks that a node did not answer are skipped. */
-function problemsOver(history: DrillHistory, timeline: Timeline, { from, to }: Stretch): readonly Change<readonly Problem[]>[] {
+function problemsInWindow(history: DrillHistory, timeline: Timeline, { from, to }: TimeRange): readonly Change<readonly Problem[]>[] {
   const events: DrillEvent[] = [];
   let isStale = true;
   return timeline.events.flatMap((event) => {
@@ -111,11 +114,13 @@ function problemsOver(history: DrillHistory, timeline: Timeline, { from, to }: S
 }
 
 /** Returns the time ranges of one-off (not lasting) problems. An exit's range starts at the first crash that led to it. */
-function stretchesOf(sightings: readonly Sighting[], { events }: Timeline): readonly Change<readonly Problem[]>[] {
+function oneOffProblemRanges(sightings: readonly DetectedProblem[], { events }: Timeline): readonly Change<readonly Problem[]>[] {
   const stretches = sightings.map(({ problem, at }) => {
     const isCause = (event: DrillEvent) =>
       event.type === 'report' && problem.nodes.includes(event.node) && 'module' in event.report && event.report.module === problem.module;
-    const cause = isOfNode(problem) ? events.find((event) => event.at >= at - cascadeMs && event.at <= at && isCause(event)) : undefined;
+    const cause = isNodeLifecycleProblem(problem)
+      ? events.find((event) => event.at >= at - cascadeMs && event.at <= at && isCause(event))
+      : undefined;
     // A script ends at its failure, which stays drawn from there on.
     const to = problem.kind === 'assertion-fails' ? Infinity : at;
     return { problem, from: problem.since ?? cause?.at ?? at - 1, to };
@@ -130,12 +135,12 @@ function stretchesOf(sightings: readonly Sighting[], { events }: Timeline): read
  * Returns the label for `node`, or for the cluster if it is omitted. `count` is cluster-wide, so a node shows it only if no other is
  * affected.
  */
-function describe(problems: readonly Problem[], hasSeveral: boolean, node?: Label): Value | undefined {
+function describe(problems: readonly Problem[], hasSeveral: boolean, node?: Label): SpanValue | undefined {
   const [first] = problems;
   if (!first) return undefined;
-  const { kind = 'wrong', label: words = shortened(first.details[0] ?? first.subject, 80) } = wordings[first.kind] ?? {};
+  const { kind = 'wrong', label: words = truncateLine(first.details[0] ?? first.subject, 80) } = wordings[first.kind] ?? {};
   const label = typeof words === 'string' ? words : words(first);
   const subjects = new Set(problems.map(({ subject }) => subject)).size;
-  const amount = hasSeveral ? counted(subjects, 'name') : node === undefined || first.nodes.length === 1 ? first.count : undefined;
+  const amount = hasSeveral ? countWithNoun(subjects, 'name') : node === undefined || first.nodes.length === 1 ? first.count : undefined;
   return amount === undefined ? { kind, label } : { kind, label: `${amount} ${label}`, short: label };
 }

@@ -1,47 +1,47 @@
 /** Condenses any number of writes on a node into a few spans. */
-import type { Span, Stretch } from '../../../core/picture/types';
+import type { Span, TimeRange } from '../../../core/picture/types';
 import type { Label, Timeline } from '../../history/drill';
-import { slotOf, slots } from './spans';
+import { slotOf, slotsPerWindow } from './spans';
 
 /** The possible outcomes of a write, worst first. */
-const fates = ['lost', 'duplicated', 'failing', 'indeterminate', 'acknowledged'] as const;
+const writeOutcomes = ['lost', 'duplicated', 'failing', 'indeterminate', 'acknowledged'] as const;
 
-export interface Write extends Stretch {
+export interface Write extends TimeRange {
   readonly node: Label;
-  readonly fate: (typeof fates)[number];
+  readonly fate: (typeof writeOutcomes)[number];
 }
 
 /** The values of the writes that a failure is about. */
-export type Blamed = Readonly<Partial<Record<Write['fate'], ReadonlySet<number>>>>;
+export type BlamedWrites = Readonly<Partial<Record<Write['fate'], ReadonlySet<number>>>>;
 
-export function writesOf({ events }: Timeline, blamed: Blamed): readonly Write[] {
+export function writesOf({ events }: Timeline, blamed: BlamedWrites): readonly Write[] {
   return events.flatMap((event): Write[] => {
     if (event.type !== 'write') return [];
     const { node, since, at, value, outcome } = event;
-    return [{ node, from: since, to: at, fate: fates.find((fate) => blamed[fate]?.has(value)) ?? outcome }];
+    return [{ node, from: since, to: at, fate: writeOutcomes.find((fate) => blamed[fate]?.has(value)) ?? outcome }];
   });
 }
 
 /** Merges adjacent writes with the same outcome. If outcomes alternate too quickly to draw, each time slot shows its worst. */
-export function writeSpans(writes: readonly Write[], window: Stretch): readonly Span[] {
+export function writeSpans(writes: readonly Write[], window: TimeRange): readonly Span[] {
   const shown = writes.filter(({ from }) => from >= window.from && from <= window.to).sort((a, b) => a.from - b.from);
-  const exact = joined(
+  const exact = mergeWriteBatches(
     shown.map((write) => [write]),
     window,
   );
-  if (exact.length <= slots / 2) return exact;
-  const bySlot = Array.from({ length: slots }, (): Write[] => []);
+  if (exact.length <= slotsPerWindow / 2) return exact;
+  const bySlot = Array.from({ length: slotsPerWindow }, (): Write[] => []);
   for (const write of shown) bySlot[slotOf(write.from, window)]?.push(write);
-  return joined(
+  return mergeWriteBatches(
     bySlot.filter((slot) => slot.length > 0),
     window,
   );
 }
 
-function joined(batches: readonly (readonly Write[])[], window: Stretch): readonly Span[] {
+function mergeWriteBatches(batches: readonly (readonly Write[])[], window: TimeRange): readonly Span[] {
   const runs: { kind: Write['fate']; from: number; to: number; writes: Write[] }[] = [];
   for (const own of batches) {
-    const kind = fates.find((fate) => own.some((write) => write.fate === fate)) ?? 'acknowledged';
+    const kind = writeOutcomes.find((fate) => own.some((write) => write.fate === fate)) ?? 'acknowledged';
     const from = own.reduce((first, write) => Math.min(first, write.from), Infinity);
     const to = Math.min(
       window.to,
@@ -58,7 +58,7 @@ function joined(batches: readonly (readonly Write[])[], window: Stretch): readon
     }
   }
   return runs.map(({ kind, from, to, writes: own }) => {
-    const counts = fates
+    const counts = writeOutcomes
       .map((fate) => ({ fate, count: own.filter((write) => write.fate === fate).length }))
       .filter(({ count }) => count > 0);
     const parts = counts.map(({ fate, count }) => `${count} ${fate}`);

@@ -6,7 +6,7 @@ import type { Scenario } from './scenario';
 /** Longer than most leases. */
 const offsetMs = 90_000;
 
-async function step(stage: Stage, label: Label, offset: number): Promise<void> {
+async function jumpAndRestoreClock(stage: Stage, label: Label, offset: number): Promise<void> {
   stage.step(`the clock of ${label} jumps ${offsetMs / 1000} s ${offset > 0 ? 'ahead' : 'back'}`);
   await stage.cluster.shiftClock(label, offset);
   // Wait longer if there is an invariant: it may depend on a lease that is renewed only every few seconds.
@@ -18,10 +18,10 @@ async function step(stage: Stage, label: Label, offset: number): Promise<void> {
 export const clock: Scenario = {
   seconds: 8,
   async run(stage) {
-    const rival = stage.byWeight().at(-1);
-    if (rival !== undefined) await step(stage, rival, offsetMs);
-    const [holder] = stage.byWeight();
-    if (holder !== undefined && !stage.isDamaged) await step(stage, holder, -offsetMs);
+    const rival = stage.byImportance().at(-1);
+    if (rival !== undefined) await jumpAndRestoreClock(stage, rival, offsetMs);
+    const [holder] = stage.byImportance();
+    if (holder !== undefined && !stage.isDamaged) await jumpAndRestoreClock(stage, holder, -offsetMs);
     await stage.settle();
   },
 };

@@ -1,7 +1,7 @@
 /** A partition: the links go silent, the nodes notice, and the links come back. */
 
 import type { Label } from '../../history/drill';
-import { challengeLeader, notice, silence, untilHandedOver, untilSteady } from '../partition';
+import { challengeLeader, letNodesNoticeCut, silenceLinks, untilHandedOver, untilHoldersStable } from '../partition';
 import type { Stage } from '../stage';
 import { type Scenario, silenceMs } from './scenario';
 
@@ -9,15 +9,15 @@ import { type Scenario, silenceMs } from './scenario';
 export async function partition(stage: Stage): Promise<readonly Label[]> {
   const { cluster } = stage;
   await stage.untilRolesAreHeld();
-  const rest = [...stage.byWeight()];
+  const rest = [...stage.byImportance()];
   const sides = [...stage.history.drill.split].sort((a, b) => a - b).map((size) => rest.splice(0, size).sort());
-  const cut = await silence(stage, sides);
+  const cut = await silenceLinks(stage, sides);
   // With a short `net_ticktime`, the first side notices sooner.
   await cluster.sleep(Math.min(silenceMs, 0.75 * cluster.tickMs));
-  await notice(stage, cut);
+  await letNodesNoticeCut(stage, cut);
   await stage.hold(1000);
   await untilHandedOver(stage, cut);
-  await Promise.all([stage.hold(1000), untilSteady(stage)]);
+  await Promise.all([stage.hold(1000), untilHoldersStable(stage)]);
   return sides.at(-1) ?? [];
 }
 

@@ -7,9 +7,9 @@ export const databaseCut: Scenario = {
   async run(stage) {
     const { cluster, watch } = stage;
     await watch.now();
-    const ranked = stage.byWeight();
+    const ranked = stage.byImportance();
     const holding = (wanted: string) => ranked.filter((label) => stage.heldBy(label).some(({ registry }) => registry === wanted));
-    const locking = stage.byWeight(await cluster.lockHolders());
+    const locking = stage.byImportance(await cluster.lockHolders());
     const [victim] = [...holding('role'), ...locking, ...holding('oban'), ...ranked];
     if (victim === undefined) return;
     // The nodes stay connected, so a registered name has no reason to move.

@@ -5,9 +5,9 @@ import { bootOneByOne } from './boot';
 import type { Scenario } from './scenario';
 
 /** Restarts each node with `version`. The most important node goes last, so that the other version calls its processes first. */
-async function roll(stage: Stage, version: Version, verb: string): Promise<void> {
+async function rollOutVersion(stage: Stage, version: Version, verb: string): Promise<void> {
   const { cluster, traffic } = stage;
-  const order = [...stage.byWeight()].reverse();
+  const order = [...stage.byImportance()].reverse();
   for (const label of order) {
     if (stage.isDamaged || !stage.roll?.goesOn()) return;
     traffic?.pause();
@@ -33,8 +33,8 @@ export const deploy: Scenario = {
       await stage.traffic?.exchange(cluster.up);
       await stage.settle();
     }
-    await roll(stage, to, 'boots with');
-    await roll(stage, from, 'rolls back to');
+    await rollOutVersion(stage, to, 'boots with');
+    await rollOutVersion(stage, from, 'rolls back to');
     stage.abandon();
   },
 };

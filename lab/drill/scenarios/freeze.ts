@@ -1,5 +1,5 @@
 /** Simulates a paused VM or a suspended machine: the node resumes with stale state. */
-import { untilSteady } from '../partition';
+import { untilHoldersStable } from '../partition';
 import { type Scenario, silenceMs } from './scenario';
 
 export const freeze: Scenario = {
@@ -9,7 +9,7 @@ export const freeze: Scenario = {
     // Let the current look finish, so that none is left waiting on the frozen node.
     await watch.now();
     await stage.untilRolesAreHeld();
-    const [victim, ...others] = stage.byWeight();
+    const [victim, ...others] = stage.byImportance();
     if (victim === undefined) return;
     const held = stage.heldBy(victim);
     stage.step(`${victim} is frozen`);
@@ -24,7 +24,7 @@ export const freeze: Scenario = {
     // Look immediately: the stale state may last only until the node's timers fire.
     await watch.now();
     // Two holders break an invariant only if they last for a second.
-    await Promise.all([stage.hold(stage.history.drill.invariants.length > 0 ? 1500 : 500), untilSteady(stage)]);
+    await Promise.all([stage.hold(stage.history.drill.invariants.length > 0 ? 1500 : 500), untilHoldersStable(stage)]);
     stage.step(`${victim} reconnects`);
     cluster.setLinks('open');
     await stage.settle();

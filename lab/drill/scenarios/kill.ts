@@ -14,7 +14,7 @@ export async function restart(stage: Stage, label: Label): Promise<void> {
 export const kill: Scenario = {
   seconds: 6,
   async run(stage) {
-    const [victim] = stage.byWeight();
+    const [victim] = stage.byImportance();
     if (victim === undefined) return;
     stage.step(`${victim} is killed`);
     await stage.cluster.kill(victim);

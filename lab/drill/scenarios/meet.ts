@@ -1,13 +1,13 @@
 /** Discovery finds the other nodes only after the application has started. */
 
-import { enumerated } from '../../../core/text/words';
+import { joinWithAnd } from '../../../core/text/words';
 import type { Scenario } from './scenario';
 
 export const meet: Scenario = {
   seconds: 8,
   async form(stage, labels) {
     const { cluster } = stage;
-    stage.step(`${enumerated(labels)} boot without reaching each other`);
+    stage.step(`${joinWithAnd(labels)} boot without reaching each other`);
     cluster.setLinks(
       'closed',
       labels.map((label) => [label]),

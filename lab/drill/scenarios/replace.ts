@@ -12,7 +12,7 @@ export const replace: Scenario = {
   },
   async run(stage) {
     const { cluster } = stage;
-    for (const old of stage.byWeight()) {
+    for (const old of stage.byImportance()) {
       const label = stage.labels[cluster.members.length];
       if (stage.isDamaged || label === undefined) return;
       stage.step(`${label} boots to replace ${old}`);

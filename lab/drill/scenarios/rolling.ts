@@ -5,7 +5,7 @@ import type { Scenario } from './scenario';
 export const rolling: Scenario = {
   seconds: 16,
   async run(stage) {
-    for (const label of stage.byWeight()) {
+    for (const label of stage.byImportance()) {
       if (stage.isDamaged) return;
       stage.step(`${label} stops gracefully`);
       await stage.cluster.stop(label);

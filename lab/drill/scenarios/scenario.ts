@@ -1,7 +1,7 @@
 /** The scenario interface, and constants that scenarios share. */
 import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
-import type { Traits } from '../traits';
+import type { ProjectTraits } from '../traits';
 
 export interface Scenario {
   /** How long it usually takes, for the estimate of the remaining time. */
@@ -11,7 +11,7 @@ export interface Scenario {
   /** Injects the fault into a healthy cluster, and waits for the oracles' verdict. */
   run?(stage: Stage): Promise<void>;
   /** Returns a reason to skip the scenario for this application, if any. `stage` is undefined until a cluster has formed. */
-  obstacle?(traits: Traits, stage: Stage | undefined): string | undefined;
+  obstacle?(traits: ProjectTraits, stage: Stage | undefined): string | undefined;
 }
 
 /**

@@ -4,7 +4,7 @@ import { hasMajority } from '../../oracles/drill/script';
 import { stateOf } from '../../oracles/drill/state';
 import { shiftClock } from '../agent';
 import { isAlive } from '../member';
-import { untilSteady } from '../partition';
+import { untilHoldersStable } from '../partition';
 import { silenceMs } from '../scenarios/scenario';
 import type { Stage } from '../stage';
 import { Network } from './network';
@@ -89,7 +89,7 @@ export class Faults {
   /** Samples the invariants now, since the next fault could end a violation before a periodic look sees it. */
   async #watchInvariants(): Promise<void> {
     if (this.stage.history.drill.invariants.some(({ kind }) => kind === 'always')) await this.stage.watch.now();
-    await untilSteady(this.stage);
+    await untilHoldersStable(this.stage);
   }
 
   #expect(labels: readonly Label[], states: readonly string[], step: string): void {

@@ -1,17 +1,17 @@
 /** The links of a scripted cluster: the script's cut, and the frozen nodes that the others have dropped. */
-import { enumerated } from '../../../core/text/words';
+import { joinWithAnd } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
 import { isExclusive } from '../../oracles/drill/invariants';
 import { joinPeers } from '../discovery';
 import { isAlive } from '../member';
-import { notice, silence } from '../partition';
+import { letNodesNoticeCut, silenceLinks } from '../partition';
 import type { Stage } from '../stage';
 import { StepError } from './nodes';
 
 type Sides = readonly (readonly Label[])[];
 
 /** Connections are made and lost within seconds, even on a busy machine. */
-const connectionsMs = 30_000;
+const connectionTimeoutMs = 30_000;
 
 export class Network {
   #sides: Sides;
@@ -35,14 +35,14 @@ export class Network {
     const { stage, labels } = this;
     this.#sides = this.#complete(given);
     this.#unaware = labels.filter((label) => !noticing.includes(label));
-    const cut = await silence(stage, this.#parts());
+    const cut = await silenceLinks(stage, this.#parts());
     if (noticing.length === 0) return;
     const { invariants, expressions } = stage.history.drill;
     // Stagger the detection only if invariants or writes can observe it, since the script itself is blocked in this step.
-    if (this.#unaware.length === 0 && (invariants.some(isExclusive) || expressions.write)) await notice(stage, cut);
+    if (this.#unaware.length === 0 && (invariants.some(isExclusive) || expressions.write)) await letNodesNoticeCut(stage, cut);
     else {
       const running = noticing.filter((label) => stage.cluster.up.includes(label));
-      if (running.length > 0) stage.step(`the cut is noticed by ${enumerated(running)}`);
+      if (running.length > 0) stage.step(`the cut is noticed by ${joinWithAnd(running)}`);
       this.#apply();
     }
     stage.watch.isPatient = true;
@@ -90,8 +90,8 @@ export class Network {
       looks = cluster.up.every(isCurrent) ? looks + 1 : 0;
       return looks >= 2;
     };
-    if (await this.stage.until(isStable, connectionsMs)) return;
-    throw new StepError(`the connections of the nodes did not settle within ${connectionsMs / 1000} s of this step.`);
+    if (await this.stage.until(isStable, connectionTimeoutMs)) return;
+    throw new StepError(`the connections of the nodes did not settle within ${connectionTimeoutMs / 1000} s of this step.`);
   }
 
   /** Like `untilNoticed`, and waits for `:global` to merge its names, unless a silent peer would block that. */

@@ -1,5 +1,5 @@
 /** Resolves the node references in a script. */
-import { enumerated } from '../../../core/text/words';
+import { joinWithAnd } from '../../../core/text/words';
 import { LabError } from '../../error';
 import type { Label } from '../../history/drill';
 
@@ -11,6 +11,6 @@ export function labelNamed(node: string, names: ReadonlyMap<Label, string>, wher
   if (names.has(node)) return node;
   const [only, other] = [...names].filter(([, name]) => name === node || name.startsWith(`${node}@`));
   if (only && !other) return only[0];
-  const known = enumerated([...names.keys()].map((label) => `:${label}`));
+  const known = joinWithAnd([...names.keys()].map((label) => `:${label}`));
   throw new StepError(`${where}unknown node :${node}. The nodes of this drill are ${known}.`);
 }

@@ -15,7 +15,7 @@ export type Command = { readonly line: number; readonly text: string } & (
   | { readonly step: 'on'; readonly node: string; readonly closure: string; readonly timeoutMs: number | null; readonly isPoll: boolean }
 );
 
-export interface Ending extends Pick<ScriptEnd, 'outcome'>, Partial<Pick<ScriptEnd, 'text' | 'details'>> {
+export interface ScriptOutcome extends Pick<ScriptEnd, 'outcome'>, Partial<Pick<ScriptEnd, 'text' | 'details'>> {
   readonly line?: number | null | undefined;
 }
 
@@ -28,12 +28,12 @@ export interface CallResult extends Pick<ScriptCall, 'outcome' | 'answer' | 'ori
 export type CallReply = { readonly down: string } | { readonly result: string | null; readonly failure: string };
 
 /** Returns when the script has ended. `waitMs` is the default timeout of `wait_until`. */
-export const run = request<{ waitMs: number }, Ending>('Netsplit.Drill.Script', 'run');
+export const runScript = request<{ waitMs: number }, ScriptOutcome>('Netsplit.Drill.Script', 'run');
 export const reply = request<{ to: string; reply: { value: unknown } }, null>('Netsplit.Drill.Script', 'reply');
 export const callClosure = request<{ closure: string }, CallResult>('Netsplit.Drill.Script.Remote', 'call');
 
 /** Sent for each script command. The process `from` blocks until it gets a `reply`. */
-export const commanded = event<{ from: string; command: Command }>('script_command');
+export const commandEvent = event<{ from: string; command: Command }>('script_command');
 /** Carries the line of a passed assertion. Inside an `on`, this and `refusedEvent` come from that node, not from the script's VM. */
-export const asserted = event<number>('script_asserted');
-export const refused = event<Ending>('script_refused');
+export const assertionPassedEvent = event<number>('script_asserted');
+export const refusedEvent = event<ScriptOutcome>('script_refused');

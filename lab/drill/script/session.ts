@@ -1,7 +1,7 @@
 /** One run of a script: serves its commands, and records its calls and its end. */
 import { mask } from '../../../core/text/mask';
-import { shortened } from '../../../core/text/words';
-import type { Label, Outline } from '../../history/drill';
+import { truncateLine } from '../../../core/text/words';
+import type { DrillOutline, Label } from '../../history/drill';
 import type { LabNode } from '../../nodes/node';
 import { AgentError, TimeoutError } from '../../nodes/vm';
 import { outcomeText } from '../../oracles/drill/script';
@@ -9,24 +9,24 @@ import type { Stage } from '../stage';
 import { Faults } from './faults';
 import { labelNamed, StepError } from './nodes';
 import {
-  asserted,
+  assertionPassedEvent,
   type CallReply,
   type CallResult,
   type Command,
   callClosure,
-  commanded,
-  type Ending,
-  refused,
+  commandEvent,
+  refusedEvent,
   reply,
-  run,
+  runScript,
+  type ScriptOutcome,
 } from './protocol';
 
 /** The default timeout of `wait_until`, unless the time to settle is longer. It leaves time for a takeover after a freeze. */
 const waitMs = 20_000;
 /** Keeps the history of a tight loop small. */
-const mostRecordedCalls = 5000;
+const maxRecordedCalls = 5000;
 /** The longest wait for the look that follows a call, so that a slow invariant does not change the script's timing. */
-const lookMs = 200;
+const maxLookWaitMs = 200;
 
 export class Session {
   readonly faults: Faults;
@@ -39,28 +39,28 @@ export class Session {
   #last: Command | undefined;
   #calls = 0;
   #hasEnded = false;
-  #end: (ending: Ending) => void = () => {};
+  #end: (ending: ScriptOutcome) => void = () => {};
   #fail: (error: unknown) => void = () => {};
 
   constructor(
     private readonly stage: Stage,
-    private readonly script: NonNullable<Outline['script']>,
+    private readonly script: NonNullable<DrillOutline['script']>,
   ) {
     this.#names = new Map(stage.cluster.members.map(({ node }) => [node.label, node.name]));
     this.faults = new Faults(stage, this.#names);
   }
 
-  async run(): Promise<Ending['outcome']> {
+  async run(): Promise<ScriptOutcome['outcome']> {
     const { cluster, history } = this.stage;
     const host = await this.stage.bootScriptHost();
-    const ended = new Promise<Ending>((resolve, reject) => {
+    const ended = new Promise<ScriptOutcome>((resolve, reject) => {
       this.#end = resolve;
       this.#fail = reject;
     });
     this.#listenTo(host);
     this.stage.step('the steps begin');
     host
-      .call(run, { waitMs: Math.max(waitMs, history.settle.ms) }, this.script.timeoutMs)
+      .call(runScript, { waitMs: Math.max(waitMs, history.settle.ms) }, this.script.timeoutMs)
       .then(this.#end, (error) => this.#end(this.#interruption(error)));
     const { outcome, line, text = '', details = [] } = await cluster.race(ended);
     this.#hasEnded = true;
@@ -70,12 +70,12 @@ export class Session {
     return outcome;
   }
 
-  #interruption(error: Error): Ending {
+  #interruption(error: Error): ScriptOutcome {
     if (!(error instanceof TimeoutError)) return { outcome: 'invalid', text: error.message };
     const [waiting] = this.#pending;
     const command = waiting ?? this.#last;
     const state = waiting ? 'They were waiting for' : 'The last step was';
-    const where = command ? ` ${state} \`${shortened(mask(command.text), 80)}\`.` : '';
+    const where = command ? ` ${state} \`${truncateLine(mask(command.text), 80)}\`.` : '';
     const text = `the steps did not end within their limit of ${this.script.timeoutMs / 1000} s.${where} Set another with \`steps timeout: "10m" do\`.`;
     return { outcome: 'invalid', line: command?.line, text };
   }
@@ -83,9 +83,9 @@ export class Session {
   #listenTo(node: LabNode): void {
     if (this.#heard.has(node)) return;
     this.#heard.add(node);
-    node.on(commanded, ({ from, command }) => void this.#serve(node, from, command).catch(this.#fail));
-    node.on(asserted, (line) => this.#assertedLines.add(line));
-    node.on(refused, this.#end);
+    node.on(commandEvent, ({ from, command }) => void this.#serve(node, from, command).catch(this.#fail));
+    node.on(assertionPassedEvent, (line) => this.#assertedLines.add(line));
+    node.on(refusedEvent, this.#end);
   }
 
   async #serve(sender: LabNode, from: string, command: Command): Promise<void> {
@@ -114,7 +114,7 @@ export class Session {
         return this.#names.get(labelNamed(command.node, this.#names));
       case 'wait_until':
         this.#polled.clear();
-        return this.stage.step(`waiting until ${shortened(mask(command.text), 100)}`);
+        return this.stage.step(`waiting until ${truncateLine(mask(command.text), 100)}`);
       case 'on':
         return this.#call(command);
       default:
@@ -141,13 +141,14 @@ export class Session {
     const key = `${node} ${line} ${text}`;
     const isRepeated = isPoll && this.#polled.get(key) === call.answer;
     if (isPoll) this.#polled.set(key, call.answer);
-    if (!isRepeated && !this.#hasEnded && ++this.#calls <= mostRecordedCalls) {
+    if (!isRepeated && !this.#hasEnded && ++this.#calls <= maxRecordedCalls) {
       cluster.record({ type: 'script-call', since, node, text, place: { ...this.script.place, line }, ...call });
-      if (this.#calls === mostRecordedCalls) this.stage.step(`calls after the first ${mostRecordedCalls} are not listed`);
+      if (this.#calls === maxRecordedCalls) this.stage.step(`calls after the first ${maxRecordedCalls} are not listed`);
     }
     if (result === null && member.state !== 'up') return down();
     // The next call could repair an `always` before any periodic look has seen it broken.
-    if (!isPoll && history.drill.invariants.some(({ kind }) => kind === 'always')) await Promise.race([watch.now(), cluster.sleep(lookMs)]);
+    if (!isPoll && history.drill.invariants.some(({ kind }) => kind === 'always'))
+      await Promise.race([watch.now(), cluster.sleep(maxLookWaitMs)]);
     return { result, failure: `\`${text}\` on node ${node} ${outcomeText(call)}` };
   }
 }

@@ -1,21 +1,21 @@
 /** The steps of a drill and the calls of its script, as the rows of a failure's timeline. */
-import { shortened } from '../../../core/text/words';
+import { truncateLine } from '../../../core/text/words';
 import type { DrillEvent, EventOf } from '../../history/drill';
 import { outcomeText } from '../../oracles/drill/script';
 import { nodesText } from '../../oracles/drill/text';
 import type { DrillStep } from '../result';
 
 type Call = EventOf<'script-call'>;
-type Repeats = [Call, ...Call[]];
+type RepeatedCalls = [Call, ...Call[]];
 
-const mostCallRows = 100;
+const maxCallRows = 100;
 
 const isRepeat = (one: Call, other: Call): boolean =>
   one.text === other.text && one.place.line === other.place.line && outcomeText(one) === outcomeText(other);
 
 /** Consecutive calls with the same answer share a row, so that a loop does not crowd out the faults. */
 export function rowsOf(events: readonly DrillEvent[]): readonly DrillStep[] {
-  const entries: (DrillStep | Repeats)[] = [];
+  const entries: (DrillStep | RepeatedCalls)[] = [];
   for (const event of events) {
     if (event.type === 'step') entries.push({ at: event.at, text: event.text });
     if (event.type !== 'script-call') continue;
@@ -23,13 +23,13 @@ export function rowsOf(events: readonly DrillEvent[]): readonly DrillStep[] {
     if (Array.isArray(last) && isRepeat(last[0], event)) last.push(event);
     else entries.push([event]);
   }
-  const omitted = new Set<unknown>(entries.filter(Array.isArray).slice(0, -mostCallRows));
+  const omitted = new Set<unknown>(entries.filter(Array.isArray).slice(0, -maxCallRows));
   return entries.filter((entry) => !omitted.has(entry)).flatMap((entry) => (Array.isArray(entry) ? callRows(entry) : entry));
 }
 
-function callRows(calls: Repeats): readonly DrillStep[] {
+function callRows(calls: RepeatedCalls): readonly DrillStep[] {
   const [first] = calls;
-  const text = `${shortened(first.text, 80)} ${outcomeText(first)}`;
+  const text = `${truncateLine(first.text, 80)} ${outcomeText(first)}`;
   const place = first.origin ?? first.place;
   if (calls.length <= 2) return calls.map(({ at, node }) => ({ at, node, text, place }));
   const nodes = [...new Set(calls.map(({ node }) => node))].sort();

@@ -5,10 +5,10 @@ import { isWithin } from '../../../host/paths';
 import { digest, entriesOf, remove } from '../directories';
 import { listFiles } from '../listing';
 import type { Overlay } from '../overlay';
-import { resolved } from '../paths';
+import { resolveSymlinks } from '../paths';
 import type { Project } from '../project';
 import type { Run } from '../run';
-import type { Export } from './export';
+import type { CommitExport } from './export';
 
 export interface Dependencies extends Overlay {
   /** The `MIX_DEPS_PATH` into which the user fetches them. */
@@ -17,18 +17,18 @@ export interface Dependencies extends Overlay {
   readonly rebuilt: ReadonlyMap<string, string>;
 }
 
-const keptLocks = 8;
+const maxCachedLockfiles = 8;
 
 function readLock(file: string): ReadonlyMap<string, string> {
   const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
   return new Map([...text.matchAll(/^(?:%\{)?\s*"?(\w+)"?: (\{.*\})/gm)].map(([, name = '', entry = '']) => [name, entry]));
 }
 
-export async function dependenciesOf(run: Run, { root, dependencySources }: Project, exported: Export): Promise<Dependencies> {
+export async function dependenciesOf(run: Run, { root, dependencySources }: Project, exported: CommitExport): Promise<Dependencies> {
   const lock = path.join(root, 'mix.lock');
   const [former, present] = [readLock(exported.tree + lock), readLock(lock)];
   const differing = [...former].filter(([name, entry]) => present.get(name) !== entry);
-  const directory = path.join(resolved(run.cache), 'locked', digest(root, ...[...former].flat()));
+  const directory = path.join(resolveSymlinks(run.cache), 'locked', digest(root, ...[...former].flat()));
   if (existsSync(directory)) keepRecent(directory);
 
   const rebuilt = new Map(differing);
@@ -36,7 +36,7 @@ export async function dependenciesOf(run: Run, { root, dependencySources }: Proj
   for (const [name] of rebuilt)
     for (const [other, entry] of former) if (entry.includes(`{:${name},`)) rebuilt.set(other, digest(...differing.flat()));
 
-  const deps = resolved(dependencySources[0] ?? path.join(root, 'deps'));
+  const deps = resolveSymlinks(dependencySources[0] ?? path.join(root, 'deps'));
   const inDeps = (file: string) => (isWithin(directory, file) ? deps + file.slice(directory.length) : file);
   const roots = differing.map(([name]) => path.join(directory, name)).filter((each) => existsSync(each));
   const listing = await listFiles({ roots, isWhole: () => true, skipped: [], followsLinks: false, signal: run.signal });
@@ -53,5 +53,5 @@ function keepRecent(used: string): void {
   utimesSync(used, new Date(), new Date());
   const timeOf = (directory: string) => statSync(directory, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const all = entriesOf(path.dirname(used)).map((name) => path.join(path.dirname(used), name));
-  for (const directory of all.sort((a, b) => timeOf(b) - timeOf(a)).slice(keptLocks)) remove(directory);
+  for (const directory of all.sort((a, b) => timeOf(b) - timeOf(a)).slice(maxCachedLockfiles)) remove(directory);
 }

@@ -1,28 +1,28 @@
 /** Exports the files in which a commit differs from the working tree. Unchanged and git-ignored files are taken from the working tree. */
 import { cpSync, existsSync, lstatSync, mkdtempSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
-import { isWithin, upwards } from '../../../host/paths';
+import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { LabError } from '../../error';
 import type { Entry } from '../listing';
 import type { Overlay } from '../overlay';
-import { resolved } from '../paths';
+import { resolveSymlinks } from '../paths';
 import type { Run } from '../run';
 import { Git, shellWord } from './git';
 import { resolvePointer } from './lfs';
 
 /** An overlay whose `hidden` lists every file that differs between the commit and the working tree. */
-export interface Export extends Overlay {
+export interface CommitExport extends Overlay {
   /** The directory that holds the commit's version of each differing file, under the file's full real path. */
   readonly tree: string;
 }
 
-const [absent, submodule] = ['000000', '160000'];
+const [absentMode, submoduleMode] = ['000000', '160000'];
 
-export async function exportCommit(run: Run, repository: string, commit: string): Promise<Export> {
+export async function exportCommit(run: Run, repository: string, commit: string): Promise<CommitExport> {
   const tree = mkdtempSync(path.join(run.directory, 'export-'));
   const hidden = new Set<string>();
   const entries = new Map<string, Entry>();
-  const own = [resolved(run.cache), run.directory];
+  const own = [resolveSymlinks(run.cache), run.directory];
 
   async function add(top: string, id: string): Promise<void> {
     const git = new Git(top, run);
@@ -30,10 +30,10 @@ export async function exportCommit(run: Run, repository: string, commit: string)
     for (const name of (await git.read(['ls-files', '-z', '--others', '--exclude-standard'])).split('\0').slice(0, -1)) {
       const file = path.join(top, name);
       // A name that ends in a slash is another repository.
-      if (!name.endsWith('/') && !isOfMix(file, top) && !own.some((directory) => isWithin(directory, file))) hidden.add(file);
+      if (!name.endsWith('/') && !isMixOutput(file, top) && !own.some((directory) => isWithin(directory, file))) hidden.add(file);
     }
     const differences = await differencesOf(git, top, id, path.join(scratch, 'present'));
-    const files = differences.filter(({ mode }) => mode !== absent && mode !== submodule);
+    const files = differences.filter(({ mode }) => mode !== absentMode && mode !== submoduleMode);
     const index = path.join(scratch, 'former');
     const input = files.map(({ mode, blob, name }) => `${mode} ${blob}\t${name}\0`).join('');
     await git.read(['update-index', '-z', '--index-info'], { index, input });
@@ -41,9 +41,9 @@ export async function exportCommit(run: Run, repository: string, commit: string)
     const pointers: string[] = [];
     for (const { mode, blob, name } of differences) {
       const file = path.join(top, name);
-      if (mode === submodule) await addSubmodule(file, blob);
+      if (mode === submoduleMode) await addSubmodule(file, blob);
       else hidden.add(file);
-      if (mode === submodule || mode === absent) continue;
+      if (mode === submoduleMode || mode === absentMode) continue;
       const content = await resolvePointer(git, top, tree + file);
       if (content === 'missing') pointers.push(path.relative(repository, file));
       // Give resolved LFS content its own id: the mirror may still hold the pointer from a run before the content was fetched.
@@ -76,8 +76,8 @@ async function differencesOf(git: Git, top: string, commit: string, index: strin
 }
 
 /** Whether the file is `mix.lock` or is under `deps` or `_build`. Not every project has these in `.gitignore`. */
-function isOfMix(file: string, top: string): boolean {
-  const named = upwards(file).filter((each) => /\/(?:deps|_build|mix\.lock)$/.test(each) && isWithin(top, path.dirname(each)));
+function isMixOutput(file: string, top: string): boolean {
+  const named = selfAndAncestors(file).filter((each) => /\/(?:deps|_build|mix\.lock)$/.test(each) && isWithin(top, path.dirname(each)));
   return named.some((each) => existsSync(path.join(path.dirname(each), 'mix.exs')));
 }
 

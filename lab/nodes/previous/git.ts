@@ -2,10 +2,10 @@
 import { execFile } from 'node:child_process';
 import { excerpt, LabError } from '../../error';
 import type { Environment } from '../child';
-import { withoutHooks, withoutRepository } from '../repository';
+import { noHooksFlags, unsetGitEnv } from '../repository';
 
-const settings = [...withoutHooks, '-c', 'core.fsmonitor=false', '-c', 'core.splitIndex=false'];
-const readOnly = { GIT_OPTIONAL_LOCKS: '0', GIT_NO_LAZY_FETCH: '1', GIT_ALLOW_PROTOCOL: '', GIT_LFS_SKIP_SMUDGE: '1' };
+const settings = [...noHooksFlags, '-c', 'core.fsmonitor=false', '-c', 'core.splitIndex=false'];
+const readOnlyEnv = { GIT_OPTIONAL_LOCKS: '0', GIT_NO_LAZY_FETCH: '1', GIT_ALLOW_PROTOCOL: '', GIT_LFS_SKIP_SMUDGE: '1' };
 
 interface Options {
   readonly input?: string;
@@ -21,7 +21,7 @@ export class Git {
 
   run(args: readonly string[], { input = '', index }: Options = {}): Promise<{ ok: boolean; output: string; errors: string }> {
     const { signal } = this.context;
-    const env = { ...this.context.env, ...withoutRepository, ...readOnly, GIT_DIFF_OPTS: undefined, GIT_INDEX_FILE: index };
+    const env = { ...this.context.env, ...unsetGitEnv, ...readOnlyEnv, GIT_DIFF_OPTS: undefined, GIT_INDEX_FILE: index };
     return new Promise((resolve, reject) => {
       const options = { cwd: this.directory, env, signal, maxBuffer: 256e6 };
       const child = execFile('git', [...settings, ...args], options, (error, output, errors) => {

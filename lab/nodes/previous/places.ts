@@ -4,14 +4,14 @@ import path from 'node:path';
 import type { Place } from '../../history/place';
 import type { Deploy, Version } from '../../history/versions';
 import type { Run } from '../run';
-import type { Export } from './export';
+import type { CommitExport } from './export';
 import { Git } from './git';
 
 /** A changed line range in each version. `end` is exclusive. */
 type Hunk = Readonly<Record<Version, { readonly start: number; readonly end: number }>>;
 
 /** A source file that differs, with its path in each version that has it. */
-export interface Edit extends Readonly<Record<Version, string | undefined>> {
+export interface FileDiff extends Readonly<Record<Version, string | undefined>> {
   readonly hunks: readonly Hunk[];
 }
 
@@ -27,7 +27,7 @@ const isFile = (file: string) => {
  * Diffs the source files of the two versions. Runs `git diff --no-index` on two directories, so that renames to untracked files are
  * detected too.
  */
-export async function editsOf(run: Run, root: string, { tree, hidden }: Export): Promise<readonly Edit[]> {
+export async function fileDiffsOf(run: Run, root: string, { tree, hidden }: CommitExport): Promise<readonly FileDiff[]> {
   const directory = mkdtempSync(path.join(run.directory, 'edits-'));
   const sources = [...hidden].filter((file) => /\.(?:exs?|[eh]rl|[hl]?eex)$/.test(file));
   for (const [version, from] of Object.entries({ old: tree, new: '' })) {
@@ -51,7 +51,7 @@ function rangeOf(text = ''): Hunk[Version] {
   return count === 0 ? { start: line + 1, end: line + 1 } : { start: line, end: line + count };
 }
 
-export function placeOf(edits: readonly Edit[], { path: file, line }: Place, version: Version): Place {
+export function placeOf(edits: readonly FileDiff[], { path: file, line }: Place, version: Version): Place {
   const edit = edits.find((each) => each[version] === file) ?? { old: file, new: file, hunks: [] };
   const hunk = edit.hunks.filter((each) => each[version].start <= line).at(-1);
   const lineIn = (wanted: Version) => {
@@ -68,7 +68,7 @@ export function placeOf(edits: readonly Edit[], { path: file, line }: Place, ver
 /**
  * Returns the code lines of the migrations added since the old version. Like Ecto, it identifies a migration only by its version number.
  */
-export function newMigrations(edits: readonly Edit[], root: string): Deploy['migrations'] {
+export function newMigrations(edits: readonly FileDiff[], root: string): Deploy['migrations'] {
   const numberOf = (file = '') => /migrat.*\/(\d+)_[^/]*\.exs$/.exec(file)?.[1];
   const files = edits.flatMap((edit) => (edit.new && numberOf(edit.new) && numberOf(edit.new) !== numberOf(edit.old) ? [edit.new] : []));
   return files.sort().flatMap((file) =>

@@ -9,12 +9,12 @@ import type { Run } from '../run';
 import { dependenciesOf } from './dependencies';
 import { exportCommit } from './export';
 import { shellWord } from './git';
-import { claimHome } from './home';
-import { editsOf, newMigrations, placeOf } from './places';
+import { claimBuildDirectory } from './home';
+import { fileDiffsOf, newMigrations, placeOf } from './places';
 import { checkRef } from './ref';
 import { alignModules } from './same-modules';
 
-export interface Previous extends Deploy {
+export interface PreviousVersion extends Deploy {
   /** The old build. Its `root` and directories are working tree paths, while its actual files are under `compiledIn`. */
   readonly project: Project;
   /** The files that differ from the working tree, also untracked ones, relative to the project's root. */
@@ -23,14 +23,14 @@ export interface Previous extends Deploy {
   placeOf(place: Place, version: Version): Place;
 }
 
-export async function buildPrevious(run: Run, present: Project, ref: string): Promise<Previous> {
+export async function buildPrevious(run: Run, present: Project, ref: string): Promise<PreviousVersion> {
   const { root, mixEnv } = present;
   const { repository, commit } = await checkRef(root, run.env, ref);
   const exported = await exportCommit(run, repository, commit);
-  const edits = await editsOf(run, root, exported);
+  const edits = await fileDiffsOf(run, root, exported);
   const locked = await dependenciesOf(run, present, exported);
   run.progress(`Compiling the version at ${ref}`);
-  const project = await buildVariant(run, present, claimHome(run, present, commit), {
+  const project = await buildVariant(run, present, claimBuildDirectory(run, present, commit), {
     commit,
     overlay: { hidden: new Set([...exported.hidden, ...locked.hidden]), entries: new Map([...exported.entries, ...locked.entries]) },
     rebuilt: locked.rebuilt,

@@ -7,32 +7,32 @@ import { readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { beamOf, type Chunks, chunksOf, constantsOf } from '../beam';
 import { modulesIn } from '../mirror';
-import { outOf } from '../paths';
+import { stripTreePrefix } from '../paths';
 import type { Project } from '../project';
 
-const code = ['AtU8', 'Code', 'ImpT', 'ExpT'];
+const codeChunks = ['AtU8', 'Code', 'ImpT', 'ExpT'];
 /** Besides the constants, this includes the closure table and the attributes (`vsn`), which are derived from the MD5. */
-const adopted = ['StrT', 'LitT', 'FunT', 'Attr'];
+const chunksFromNewModule = ['StrT', 'LitT', 'FunT', 'Attr'];
 
 /** Patches the old build in place. Relies on the two mirror paths differing only in one directory name of fixed length. */
 export function alignModules(oldMirror: string, { layout, build }: Project): void {
   const [oldName = '', newName = ''] = [oldMirror, layout.mirror].map((mirror) => path.basename(path.dirname(mirror)));
   const textOf = (chunks: Chunks) =>
-    Buffer.concat([...code.flatMap((name) => chunks.get(name) ?? []), constantsOf(chunks)]).toString('latin1');
+    Buffer.concat([...codeChunks.flatMap((name) => chunks.get(name) ?? []), constantsOf(chunks)]).toString('latin1');
   for (const present of modulesIn(build).filter((file) => file.endsWith('.beam'))) {
-    const former = oldMirror + outOf(layout.mirror, present);
+    const former = oldMirror + stripTreePrefix(layout.mirror, present);
     const stat = statSync(former, { throwIfNoEntry: false });
-    const old = stat && read(former);
+    const old = stat && readChunks(former);
     if (!old || !constantsOf(old).includes(oldName)) continue;
-    const now = read(present);
+    const now = readChunks(present);
     if (textOf(old).replaceAll(oldName, newName) !== textOf(now)) continue;
-    writeFileSync(former, beamOf(new Map([...old, ...[...now].filter(([name]) => adopted.includes(name))])));
+    writeFileSync(former, beamOf(new Map([...old, ...[...now].filter(([name]) => chunksFromNewModule.includes(name))])));
     utimesSync(former, stat.atime, stat.mtime);
   }
 }
 
 /** Returns no chunks for a compressed `.beam` file, which therefore is not compared. */
-function read(file: string): Chunks {
+function readChunks(file: string): Chunks {
   const beam = readFileSync(file);
   return beam.toString('latin1', 0, 4) === 'FOR1' ? chunksOf(beam) : new Map();
 }

@@ -2,20 +2,20 @@
  * Checks that writes succeed on healthy nodes during a deploy, and on all nodes after recovery from a fault. Errors that also occur without
  * a fault are ignored, and a brief handover only gets a note.
  */
-import { counted, seconds, shortened } from '../../../core/text/words';
+import { countWithNoun, seconds, truncateLine } from '../../../core/text/words';
 import {
   type DrillEvent,
   type DrillHistory,
   type EventOf,
   type Label,
-  nodeIsSilent,
+  noReplyAnswer,
   type ScenarioName,
   type Timeline,
 } from '../../history/drill';
 import type { ClusterState } from './cluster-state';
 import { targetOf } from './observed';
 import type { Problem } from './problem';
-import { applyEvent, emptyState, incremental, upNodes } from './state';
+import { applyEvent, emptyState, incrementalFold, upNodes } from './state';
 import { errorKey, isRaised, nodesText } from './text';
 
 /** Calls that begin this long after the first one failed must succeed again. */
@@ -23,7 +23,7 @@ const handoverMs = 2000;
 /** An outage is over when no call has failed for this long. */
 const gapMs = 1500;
 /** With fewer failed calls than this, an outage is treated as stray errors, unless one of them hung. */
-const leastFailures = 6;
+const minFailures = 6;
 
 type Write = EventOf<'write'>;
 
@@ -45,7 +45,7 @@ interface Call {
   readonly period: Period;
 }
 
-interface Calls {
+interface AvailabilityState {
   readonly state: ClusterState;
   readonly periods: Period[];
   /** The writes that had to succeed: made on a continuously healthy node, during a deploy or after recovery. */
@@ -56,12 +56,12 @@ interface Calls {
   hasQuorumStore: boolean;
 }
 
-const callsOf = incremental<Calls>(
+const availabilityStateOf = incrementalFold<AvailabilityState>(
   () => ({ state: emptyState(), periods: [], due: [], usual: new Set(), looks: [], hasQuorumStore: false }),
   noteEvent,
 );
 
-function noteEvent(calls: Calls, event: DrillEvent): void {
+function noteEvent(calls: AvailabilityState, event: DrillEvent): void {
   const { state, periods } = calls;
   applyEvent(state, event);
   if (event.type === 'judged' || event === state.fault) periods.push(periodAfter(event, periods.at(-1), state));
@@ -69,7 +69,7 @@ function noteEvent(calls: Calls, event: DrillEvent): void {
     calls.looks.push(event);
     calls.hasQuorumStore ||= Object.values(event.changed).some(({ views }) => views.some(({ kind }) => kind === 'ra' || kind === 'mnesia'));
   }
-  if (event.type !== 'write' || event.answer === nodeIsSilent) return;
+  if (event.type !== 'write' || event.answer === noReplyAnswer) return;
   const first = periods.filter(({ since }) => since <= event.since).length - 1;
   const spanned = periods.slice(Math.max(0, first));
   const period = spanned.at(-1);
@@ -89,17 +89,20 @@ function periodAfter({ type, at }: DrillEvent, last: Period | undefined, state: 
 }
 
 /** Whether the call raised, exited, timed out or was not delivered, as opposed to being refused by the application. */
-const isBreakdown = ({ answer = '' }: Write): boolean =>
+const isUnhandledFailure = ({ answer = '' }: Write): boolean =>
   isRaised(answer) || /:(?:badrpc|nodedown|noconnection|noproc|node_not_running)\b/.test(answer);
 
 const isAcknowledged = ({ outcome }: Write) => outcome === 'acknowledged';
 
 /** Whether the control node accepted any write. If not, it lacks a quorum, and its errors must not excuse a cluster's. */
-const worksAlone = (history: Pick<DrillHistory, 'control'>): boolean => callsOf(history.control).state.writes.some(isAcknowledged);
+const worksAlone = (history: Pick<DrillHistory, 'control'>): boolean =>
+  availabilityStateOf(history.control).state.writes.some(isAcknowledged);
 
-function usualErrors(history: Pick<DrillHistory, 'control' | 'clusters'>): ReadonlySet<string> {
+function baselineErrors(history: Pick<DrillHistory, 'control' | 'clusters'>): ReadonlySet<string> {
   return new Set(
-    [...(worksAlone(history) ? [history.control] : []), ...history.clusters].flatMap((timeline) => [...callsOf(timeline).usual]),
+    [...(worksAlone(history) ? [history.control] : []), ...history.clusters].flatMap((timeline) => [
+      ...availabilityStateOf(timeline).usual,
+    ]),
   );
 }
 
@@ -113,13 +116,13 @@ export interface Outage {
 }
 
 export function outagesOf(history: DrillHistory, timeline: Timeline): readonly Outage[] {
-  const { due, looks, hasQuorumStore } = callsOf(timeline);
-  const usual = usualErrors(history);
+  const { due, looks, hasQuorumStore } = availabilityStateOf(timeline);
+  const usual = baselineErrors(history);
   const needsMajority = hasQuorumStore || !worksAlone(history);
   const counts = ({ write, period }: Call) => {
     if (isAcknowledged(write) || usual.has(errorKey(write.answer))) return false;
     const hasMajority = period.up * 2 > history.drill.nodes;
-    return isBreakdown(write) ? hasMajority || !needsMajority : hasMajority && !period.awaitsKilled;
+    return isUnhandledFailure(write) ? hasMajority || !needsMajority : hasMajority && !period.awaitsKilled;
   };
   const runs: { period: Period; failed: [Write, ...Write[]]; until: number }[] = [];
   for (const { write, period } of due.filter(counts)) {
@@ -137,16 +140,16 @@ export function outagesOf(history: DrillHistory, timeline: Timeline): readonly O
     const lookTimes = looks.flatMap(({ since, at }) => (at >= first && since <= run.until ? [at - since] : [])).sort((a, b) => a - b);
     const slackMs = 3 * Math.min(lookTimes[lookTimes.length >> 1] ?? 0, 1000);
     const allowedMs = slackMs + (run.period.kind === 'deploy' ? handoverMs : Math.max(handoverMs, history.settle.ms));
-    const isSustained = run.failed.length >= leastFailures || run.failed.some(({ since, at }) => at - since >= handoverMs);
+    const isSustained = run.failed.length >= minFailures || run.failed.some(({ since, at }) => at - since >= handoverMs);
     return { ...run, isFailure: isSustained && last - first >= allowedMs };
   });
 }
 
 /** Whether calls are failing now, and it is too early to tell whether that is a failure. The drill then keeps calling. */
-export function isUndecided(history: DrillHistory, timeline: Timeline): boolean {
+export function isOutageUndecided(history: DrillHistory, timeline: Timeline): boolean {
   const outages = outagesOf(history, timeline);
   const last = outages.at(-1);
-  const { state, periods } = callsOf(timeline);
+  const { state, periods } = availabilityStateOf(timeline);
   const isLikeNow = ({ period }: Outage) => period.kind === periods.at(-1)?.kind && period.scenario === state.scenario;
   if (!last || !isLikeNow(last) || outages.some((each) => each.isFailure && isLikeNow(each))) return false;
   return state.at - last.until <= gapMs;
@@ -159,23 +162,23 @@ export function isUndecided(history: DrillHistory, timeline: Timeline): boolean 
 export function writesBeforeOutages(history: DrillHistory): number {
   if (!worksAlone(history)) return 0;
   const counts = history.clusters.flatMap((timeline) => {
-    const { writes } = callsOf(timeline).state;
+    const { writes } = availabilityStateOf(timeline).state;
     const outage = outagesOf(history, timeline).find(({ isFailure }) => isFailure);
-    return outage ? [writes.indexOf(outage.failed.slice(0, leastFailures).at(-1) ?? outage.failed[0]) + 1] : [];
+    return outage ? [writes.indexOf(outage.failed.slice(0, minFailures).at(-1) ?? outage.failed[0]) + 1] : [];
   });
   return Math.max(0, ...counts);
 }
 
 /** How many calls had to succeed, and the errors among them that did not count because they also occur without a fault. */
 export function availabilityOf(history: DrillHistory): { readonly calls: number; readonly usual: readonly string[] } {
-  const usual = usualErrors(history);
-  const writes = history.clusters.flatMap((timeline) => callsOf(timeline).due.map(({ write }) => write));
+  const usual = baselineErrors(history);
+  const writes = history.clusters.flatMap((timeline) => availabilityStateOf(timeline).due.map(({ write }) => write));
   const excused = writes.filter((write) => !isAcknowledged(write) && usual.has(errorKey(write.answer)));
-  return { calls: writes.length, usual: byError(excused).map(([first]) => first.answer ?? '') };
+  return { calls: writes.length, usual: groupByError(excused).map(([first]) => first.answer ?? '') };
 }
 
 /** Groups the writes by error, most frequent first. */
-function byError(writes: readonly Write[]): readonly (readonly [Write, ...Write[]])[] {
+function groupByError(writes: readonly Write[]): readonly (readonly [Write, ...Write[]])[] {
   const groups = new Map<string, [Write, ...Write[]]>();
   for (const write of writes) if (!groups.get(errorKey(write.answer))?.push(write)) groups.set(errorKey(write.answer), [write]);
   return [...groups.values()].sort((a, b) => b.length - a.length);
@@ -185,8 +188,8 @@ const callersOf = (writes: readonly Write[]): readonly Label[] => [...new Set(wr
 
 export function outageProblem(history: DrillHistory, timeline: Timeline, { period, failed, until }: Outage): Problem {
   const { since } = failed[0];
-  const made = callsOf(timeline).due.filter(({ write }) => write.at >= failed[0].at && write.at <= until).length;
-  const errors = byError(failed);
+  const made = availabilityStateOf(timeline).due.filter(({ write }) => write.at >= failed[0].at && write.at <= until).length;
+  const errors = groupByError(failed);
   const kind = period.kind === 'deploy' ? 'calls-fail' : 'calls-keep-failing';
   return {
     kind,
@@ -199,10 +202,10 @@ export function outageProblem(history: DrillHistory, timeline: Timeline, { perio
     since,
     until,
     // A refusal may be the application's own decision.
-    doubtful: !failed.some(isBreakdown),
+    doubtful: !failed.some(isUnhandledFailure),
     details: [
-      `${failed.length} of ${counted(made, 'call')} failed within ${seconds(until - since)}, from ${seconds(since)} on.`,
-      ...errors.slice(0, 3).map((same) => `${counted(same.length, 'call')} on ${nodesText(callersOf(same))}: ${same[0].answer}`),
+      `${failed.length} of ${countWithNoun(made, 'call')} failed within ${seconds(until - since)}, from ${seconds(since)} on.`,
+      ...errors.slice(0, 3).map((same) => `${countWithNoun(same.length, 'call')} on ${nodesText(callersOf(same))}: ${same[0].answer}`),
       ...(period.kind === 'deploy' ? [] : ['They still failed when the time to settle was over. Use --settle to wait longer.']),
     ],
   };
@@ -212,6 +215,6 @@ export function outageProblem(history: DrillHistory, timeline: Timeline, { perio
 export function handoverNote(outages: readonly Outage[]): string {
   const failed = outages.flatMap((outage) => outage.failed);
   const longest = Math.max(...outages.map(({ failed: [first], until }) => until - first.since));
-  const answer = shortened(byError(failed)[0]?.[0].answer ?? '', 160);
-  return `${counted(failed.length, 'call')} on ${nodesText(callersOf(failed))} failed briefly, for at most ${seconds(longest)}: ${answer}`;
+  const answer = truncateLine(groupByError(failed)[0]?.[0].answer ?? '', 160);
+  return `${countWithNoun(failed.length, 'call')} on ${nodesText(callersOf(failed))} failed briefly, for at most ${seconds(longest)}: ${answer}`;
 }

@@ -1,7 +1,7 @@
 /** Learns the application's normal behaviour from the control run, and from clusters before their first fault. */
 import type { DrillEvent, DrillHistory, Label, Pid, Process, Report, View } from '../../history/drill';
 import type { ClusterState, NameRecord } from './cluster-state';
-import { allAnswered, applyEvent, emptyState, incremental, isRole, liveHolders, liveProcesses, nodeOf } from './state';
+import { allAnswered, applyEvent, emptyState, incrementalFold, isRole, liveHolders, liveProcesses, nodeOf } from './state';
 
 export type Crash = Extract<Report, { kind: 'crash' }>;
 
@@ -36,19 +36,19 @@ export interface Baseline {
 }
 
 /** The processes of a module, and how many of them hold a name on each node. */
-interface CensusEntry {
+interface ModuleProcesses {
   readonly process: Process;
   readonly pids: Pid[];
   readonly named: Map<Label, number>;
 }
 
-type Census = ReadonlyMap<string, CensusEntry>;
+type ProcessesByModule = ReadonlyMap<string, ModuleProcesses>;
 
-interface Learned {
+interface TimelineBaseline {
   readonly state: ClusterState;
   /** A snapshot from when the cluster first settled, before the setup and any fault. */
-  formed: { readonly census: Census; readonly nodes: number; readonly views: readonly string[] } | undefined;
-  afterSetup: Census | undefined;
+  formed: { readonly census: ProcessesByModule; readonly nodes: number; readonly views: readonly string[] } | undefined;
+  afterSetup: ProcessesByModule | undefined;
   /** The modules of which a process has exited without a fault. */
   readonly shortLived: Set<string>;
   processes: ReadonlyMap<Pid, Process>;
@@ -63,7 +63,7 @@ interface Learned {
 export const viewKey = ({ kind, name }: Pick<View, 'kind' | 'name'>): string => `${kind} ${name}`;
 export const waitKey = ({ module, waits }: Process): string => `${module} ${waits?.place?.path}:${waits?.place?.line}`;
 
-const learn = incremental<Learned>(
+const timelineBaselineOf = incrementalFold<TimelineBaseline>(
   () => ({
     state: emptyState(),
     formed: undefined,
@@ -80,7 +80,7 @@ const learn = incremental<Learned>(
   learnFrom,
 );
 
-function learnFrom(learned: Learned, event: DrillEvent): void {
+function learnFrom(learned: TimelineBaseline, event: DrillEvent): void {
   const { state } = learned;
   applyEvent(state, event);
   if (event.type === 'look') {
@@ -94,12 +94,13 @@ function learnFrom(learned: Learned, event: DrillEvent): void {
   if (event.type === 'look') learnFromLook(learned);
   // Nodes that boot together may start the same process twice.
   if (event.type === 'judged' && event.settled && state.scenario !== 'boot-together') {
-    if (state.setupAt === undefined) learned.formed ??= { census: censusOf(state), nodes: state.looks.size, views: viewsOnEachNode(state) };
-    else learned.afterSetup ??= censusOf(state);
+    if (state.setupAt === undefined)
+      learned.formed ??= { census: groupProcessesByModule(state), nodes: state.looks.size, views: viewsOnEachNode(state) };
+    else learned.afterSetup ??= groupProcessesByModule(state);
   }
 }
 
-function learnFromLook(learned: Learned): void {
+function learnFromLook(learned: TimelineBaseline): void {
   const { state } = learned;
   const processes = liveProcesses(state);
   if (state.nodes.size === 1 || learned.formed) {
@@ -121,12 +122,12 @@ function viewsOnEachNode({ looks }: ClusterState): readonly string[] {
   return first.filter((key) => others.every((keys) => keys.includes(key)));
 }
 
-function censusOf(state: ClusterState): Census {
+function groupProcessesByModule(state: ClusterState): ProcessesByModule {
   const holders = new Set([...liveHolders(state).values()].flat().map(({ pid }) => pid));
-  const census = new Map<string, CensusEntry>();
+  const census = new Map<string, ModuleProcesses>();
   for (const [label, look] of state.looks) {
     for (const [pid, process] of Object.entries(look.processes)) {
-      const entry: CensusEntry = census.get(process.module) ?? { process, pids: [], named: new Map() };
+      const entry: ModuleProcesses = census.get(process.module) ?? { process, pids: [], named: new Map() };
       entry.pids.push(pid);
       if (holders.has(pid)) entry.named.set(label, (entry.named.get(label) ?? 0) + 1);
       census.set(process.module, entry);
@@ -138,7 +139,7 @@ function censusOf(state: ClusterState): Census {
 /**
  * Whether some node runs more unregistered processes than a holder's node does. Those are standbys; helpers also run next to the holder.
  */
-function hasStandby({ pids, named }: CensusEntry): boolean {
+function hasStandby({ pids, named }: ModuleProcesses): boolean {
   const unnamedOn = (node: Label) => pids.filter((pid) => nodeOf(pid) === node).length - (named.get(node) ?? 0);
   const besideHolder = named.size > 0 ? Math.min(...[...named.keys()].map(unnamedOn)) : 0;
   return [...new Set(pids.map(nodeOf))].some((node) => unnamedOn(node) > besideHolder);
@@ -159,18 +160,18 @@ export function isFromWorkload({ writes }: ClusterState, { firstSeenAt }: NameRe
 }
 
 export function baselineOf(history: DrillHistory): Baseline {
-  const control = learn(history.control);
+  const control = timelineBaselineOf(history.control);
   const timelines = [...(history.reference ? [history.reference] : []), ...history.clusters];
-  const clusters = timelines.map(learn);
+  const clusters = timelines.map(timelineBaselineOf);
   const all = [control, ...clusters];
-  const alone = control.formed?.census ?? censusOf(control.state);
+  const alone = control.formed?.census ?? groupProcessesByModule(control.state);
   const formed = clusters.flatMap(({ formed }) => (formed && formed.nodes > 1 ? [formed] : []));
   const released = all.flatMap(({ state }) => [...state.names].filter(([, record]) => record.releasedWithoutFault && !isRole(record)));
   // Treat the control's short-lived holders as transient, since a fault can delay one until it looks permanent.
   const brief = [...control.state.names.values()].filter((record) => !record.isLasting && record.heldSince.size === 0 && !isRole(record));
-  const modulesWhere = (holds: (entry: CensusEntry, module: string, nodes: number) => boolean) =>
+  const modulesWhere = (holds: (entry: ModuleProcesses, module: string, nodes: number) => boolean) =>
     new Set(formed.flatMap(({ census, nodes }) => [...census].flatMap(([module, entry]) => (holds(entry, module, nodes) ? [module] : []))));
-  const runsOnce = (census: Census | undefined, module: string) => !census || census.get(module)?.pids.length === 1;
+  const runsOnce = (census: ProcessesByModule | undefined, module: string) => !census || census.get(module)?.pids.length === 1;
   const namedModules = new Set(all.flatMap(({ state }) => [...state.names.values()].flatMap(modulesOf)));
   const isSingleton = (module: string) =>
     formed.length > 0 &&

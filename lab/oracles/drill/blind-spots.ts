@@ -1,6 +1,6 @@
 /** Finds partitions during which an invariant was sampled too little to conclude that it held. */
 import type { DrillHistory, Invariant, Label } from '../../history/drill';
-import { isAbout, isUnanswered, overlapMs } from './invariants';
+import { invariantCovers, isUnanswered, overlapMs } from './invariants';
 import { longestWindowMs, type Partition, type Snapshot } from './partitions';
 import { nodeOf } from './state';
 import { nodesText } from './text';
@@ -37,7 +37,7 @@ function blindSpotOf(invariant: Invariant, partition: Partition): BlindSpot | un
   const window = noticed.filter(({ at }) => at <= lastNoticedAt);
   const unreadIn = (some: readonly Snapshot[]): readonly Label[] =>
     up.filter((label) => some.every(({ looks }) => isUnanswered(looks.get(label), name)));
-  const holdersIn = ({ holders }: Snapshot) => [...holders.values()].find(([first]) => first && isAbout(invariant, first)) ?? [];
+  const holdersIn = ({ holders }: Snapshot) => [...holders.values()].find(([first]) => first && invariantCovers(invariant, first)) ?? [];
   const isShared = (snapshot: Snapshot): boolean => holdersIn(snapshot).length > 1;
   /** Whether the last evidence is an overlap: no later look had an answer from every node. */
   const endsInOverlap = (some: readonly Snapshot[]): boolean => {

@@ -1,12 +1,12 @@
 /** One cause gives one finding: problems of one kind and place are grouped, and consequences are folded into their cause. */
-import type { Sighting } from './index';
+import type { DetectedProblem } from './index';
 import { cascadeMs } from './lifecycle';
 import type { ProblemKind } from './problem';
 
 export interface Cause {
   /** All have the same rule and place. */
-  readonly sightings: readonly [Sighting, ...Sighting[]];
-  readonly consequences: readonly Sighting[];
+  readonly sightings: readonly [DetectedProblem, ...DetectedProblem[]];
+  readonly consequences: readonly DetectedProblem[];
 }
 
 /** Maps each problem kind to its rule. Order matters: a kind cannot be the cause of one listed before it. */
@@ -47,17 +47,17 @@ export const ruleOf: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> =
   crash: 'drill-process-crashes',
 };
 
-const order = Object.keys(ruleOf);
-const rule = ({ problem: { kind } }: Sighting) => (kind === 'unknown' ? '' : ruleOf[kind]);
-const samePlace = ({ problem: one }: Sighting, { problem: other }: Sighting) =>
+const kindOrder = Object.keys(ruleOf);
+const rule = ({ problem: { kind } }: DetectedProblem) => (kind === 'unknown' ? '' : ruleOf[kind]);
+const samePlace = ({ problem: one }: DetectedProblem, { problem: other }: DetectedProblem) =>
   one.place?.path === other.place?.path && one.place?.line === other.place?.line;
 
 /** The causes among the sightings of one scenario on one cluster. */
-export function causesOf(sightings: readonly Sighting[]): readonly Cause[] {
-  const causes: { sightings: [Sighting, ...Sighting[]]; consequences: Sighting[] }[] = [];
+export function causesOf(sightings: readonly DetectedProblem[]): readonly Cause[] {
+  const causes: { sightings: [DetectedProblem, ...DetectedProblem[]]; consequences: DetectedProblem[] }[] = [];
   const sorted = sightings
     .filter(({ problem }) => problem.kind !== 'unknown')
-    .sort((one, other) => order.indexOf(one.problem.kind) - order.indexOf(other.problem.kind) || one.at - other.at);
+    .sort((one, other) => kindOrder.indexOf(one.problem.kind) - kindOrder.indexOf(other.problem.kind) || one.at - other.at);
   for (const sighting of sorted) {
     const same = causes.find(({ sightings: [first] }) => rule(first) === rule(sighting) && samePlace(first, sighting));
     const cause = same ?? causes.find(({ sightings }) => sightings.some((each) => explains(each, sighting)));
@@ -68,12 +68,12 @@ export function causesOf(sightings: readonly Sighting[]): readonly Cause[] {
   return causes;
 }
 
-const stopsCalls: readonly ProblemKind[] = [
+const kindsThatBreakCalls: readonly ProblemKind[] = [
   ...(['application-exits', 'boot-fails', 'boot-hangs', 'stop-hangs', 'no-mesh', 'deadlock', 'stuck', 'mnesia-split'] as const),
   ...(['no-holder', 'no-leader', 'runs-nowhere', 'name-unknown', 'state-unreadable'] as const),
 ];
 
-function explains(cause: Sighting, effect: Sighting): boolean {
+function explains(cause: DetectedProblem, effect: DetectedProblem): boolean {
   const { kind, module, subject, nodes } = cause.problem;
   const { problem } = effect;
   const sameProcess = (module !== undefined && module === problem.module) || (problem.place !== undefined && samePlace(cause, effect));
@@ -81,8 +81,8 @@ function explains(cause: Sighting, effect: Sighting): boolean {
   const isState = problem.kind === 'state-reset' ? sameProcess : problem.kind.startsWith('state-') || problem.kind === 'dead-node';
   // Always report data loss and broken invariants separately: the user asked for these checks.
   if (['write-lost', 'write-duplicated', 'overlap', 'always-false', 'assertion-fails'].includes(problem.kind)) return false;
-  if (problem.kind === 'no-longer-works') return kind === problem.kind || stopsCalls.includes(kind);
-  if (problem.kind.startsWith('calls-')) return stopsCalls.includes(kind);
+  if (problem.kind === 'no-longer-works') return kind === problem.kind || kindsThatBreakCalls.includes(kind);
+  if (problem.kind.startsWith('calls-')) return kindsThatBreakCalls.includes(kind);
   if (problem.kind === 'true-twice' && ['mnesia-split', 'overlap', 'two-holders', 'twin', 'runs-twice', 'true-twice'].includes(kind))
     return true;
   switch (kind) {

@@ -1,14 +1,14 @@
 /** Reports crashes in the user's code that do not occur in the control run. */
 
-import { shortened } from '../../../core/text/words';
+import { truncateLine } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
 import type { Crash } from './baseline';
-import type { Moment, Problem } from './problem';
+import type { OracleContext, Problem } from './problem';
 
-const clusterReason = /noconnection|nodedown|badrpc|erpc|already_started/;
+const clusterErrorPattern = /noconnection|nodedown|badrpc|erpc|already_started/;
 
 /** Matches intentional exits: the loser of a name conflict, or a watcher that returns `{:stop, reason, state}` in order to be restarted. */
-export const deliberate = /name_conflict|syn_resolve_kill|^\(exit\) (?:no connection$|killed$|:\w+$|\{:nodedown,)/;
+export const deliberateExitPattern = /name_conflict|syn_resolve_kill|^\(exit\) (?:no connection$|killed$|:\w+$|\{:nodedown,)/;
 
 const connectionError = /DBConnection\.|Postgrex\.(?!Error)|query_canceled/;
 
@@ -16,18 +16,20 @@ const connectionError = /DBConnection\.|Postgrex\.(?!Error)|query_canceled/;
  * Whether a database cut explains the crash: a connection error, or a caller's exit on the cut-off node. Application exits are checked
  * separately.
  */
-function lacksDatabase({ fault }: Moment['state'], node: Label, reason: string): boolean {
+function lacksDatabase({ fault }: OracleContext['state'], node: Label, reason: string): boolean {
   return fault?.type === 'database' && (connectionError.test(reason) || (fault.node === node && reason.startsWith('(exit)')));
 }
 
-export function crashProblem({ baseline, state }: Moment, node: Label, crash: Crash): Problem | undefined {
+export function crashProblem({ baseline, state }: OracleContext, node: Label, crash: Crash): Problem | undefined {
   const { module, place, reason } = crash;
   const isRunning = state.nodes.get(node) === 'up' || state.nodes.get(node) === 'booting';
 
-  if (!place || !isRunning || deliberate.test(reason) || lacksDatabase(state, node, reason)) return undefined;
+  if (!place || !isRunning || deliberateExitPattern.test(reason) || lacksDatabase(state, node, reason)) return undefined;
   const isSame = (other: Crash) =>
-    other.place?.path === place.path && other.place.line === place.line && clusterReason.test(other.reason) === clusterReason.test(reason);
+    other.place?.path === place.path &&
+    other.place.line === place.line &&
+    clusterErrorPattern.test(other.reason) === clusterErrorPattern.test(reason);
   if (baseline.controlCrashes.some(isSame)) return undefined;
-  const details = [`${module} crashed on node ${node}: ${shortened(reason, 300)}`];
+  const details = [`${module} crashed on node ${node}: ${truncateLine(reason, 300)}`];
   return { kind: 'crash', key: `crash ${place.path}:${place.line}`, subject: module, module, place, nodes: [node], details };
 }

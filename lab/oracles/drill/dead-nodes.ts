@@ -4,18 +4,18 @@
  */
 import { consoleLabel, type Label, type Observation } from '../../history/drill';
 import { observations, targetOf } from './observed';
-import type { LookOracle, Moment } from './problem';
+import type { LookOracle, OracleContext } from './problem';
 import { stateOf } from './state';
 import { nodesText } from './text';
 
-interface Mention {
+interface NodeMention {
   readonly node: Label;
   /** The elements of the observed value that mention the node. */
   readonly text: string;
 }
 
 export const deadNodes: LookOracle = (moment) => {
-  const stale = unchangedMentions(moment).filter((mention) => excuseFor(moment, mention) === undefined);
+  const stale = unchangedMentions(moment).filter((mention) => reasonToTolerate(moment, mention) === undefined);
   if (stale.length === 0) return [];
   const dead = stale.map(({ node }) => node);
   return [
@@ -36,9 +36,9 @@ export const deadNodes: LookOracle = (moment) => {
 };
 
 /** Returns a note for each mention of a dead node that is tolerated, with the reason. */
-export function deadNodeNotes(moment: Moment): readonly string[] {
+export function deadNodeNotes(moment: OracleContext): readonly string[] {
   return unchangedMentions(moment).flatMap((mention) => {
-    const excuse = excuseFor(moment, mention);
+    const excuse = reasonToTolerate(moment, mention);
     const advice = 'If it must not, say so with `eventually`.';
     return excuse ? [`The observed value still names dead ${nodesText([mention.node])}, which is taken for ${excuse}. ${advice}`] : [];
   });
@@ -48,7 +48,7 @@ function entriesOf(observation: Observation | undefined, node: Label) {
   return observation && 'digest' in observation ? observation.nodes?.[node] : undefined;
 }
 
-function unchangedMentions({ state, baseline }: Moment): readonly Mention[] {
+function unchangedMentions({ state, baseline }: OracleContext): readonly NodeMention[] {
   const all = observations(state).map(([, observation]) => observation);
   if (all.length === 0 || baseline.observationDrifts) return [];
   return [...state.nodes].flatMap(([node, now]) => {
@@ -57,20 +57,20 @@ function unchangedMentions({ state, baseline }: Moment): readonly Mention[] {
   });
 }
 
-const pastWords = /\b(?:logs?|history|audits?|events?|journal|trail|created|creator|origin|author|\w+(?:ed|en) by)\b/;
+const historicalWordsPattern = /\b(?:logs?|history|audits?|events?|journal|trail|created|creator|origin|author|\w+(?:ed|en) by)\b/;
 
 /**
  * Returns why the mention may be legitimate: it looks like configuration, a log or setup data. A value does not reveal whether it is
  * historical, so these get the benefit of the doubt.
  */
-function excuseFor({ history, state }: Moment, { node, text }: Mention): string | undefined {
+function reasonToTolerate({ history, state }: OracleContext, { node, text }: NodeMention): string | undefined {
   const { observe, setup } = history.drill.expressions;
   const alone = stateOf(history.control);
   const namedAlone = alone.expected && 'digest' in alone.expected ? Object.keys(alone.expected.nodes ?? {}) : [];
   if (namedAlone.some((label) => !alone.nodes.has(label))) return 'configuration, since it also names nodes that never ran';
 
   const words = `${observe?.text} ${text}`.replace(/([a-z])([A-Z])/g, '$1 $2').replaceAll('_', ' ');
-  if (pastWords.test(words.toLowerCase())) return 'a log or a history';
+  if (historicalWordsPattern.test(words.toLowerCase())) return 'a log or a history';
 
   const before = state.observedWith.get(node);
   const isOnlyName = before && 'text' in before && /^(?:\{:ok, |\[)?:?"?[\w-]+@[\w.-]+"?[}\]]?$/.test(before.text);

@@ -3,10 +3,14 @@ import type { DrillHistory, Label } from '../../history/drill';
 import type { CallRecord, ClusterState } from './cluster-state';
 import type { LookOracle, Problem } from './problem';
 import { replay, upNodes } from './state';
-import { calledIn, nodesText, takesKey } from './text';
+import { calledFunctionName, nodesText, takesKey } from './text';
 
 /** Returns the read's records for the keys that were true on exactly one node before any fault. */
-export function exclusiveIn({ drill: { calls = [], nodes } }: DrillHistory, state: ClusterState, call: number): readonly CallRecord[] {
+export function exclusiveReadRecords(
+  { drill: { calls = [], nodes } }: DrillHistory,
+  state: ClusterState,
+  call: number,
+): readonly CallRecord[] {
   if (calls[call]?.role !== 'read') return [];
   // In a two-node drill the read may mean "is follower", which is rightly true twice while a third node is up.
   if (nodes === 2 && upNodes(state).length > 2) return [];
@@ -20,14 +24,14 @@ export function exclusiveIn({ drill: { calls = [], nodes } }: DrillHistory, stat
 }
 
 /** Yields the exclusive reads that were true on several nodes when a partition ended. Not a failure, since an AP design allows it. */
-export function* splitReads(history: DrillHistory): Iterable<{ readonly text: string; readonly nodes: readonly Label[] }> {
+export function* splitBrainReads(history: DrillHistory): Iterable<{ readonly text: string; readonly nodes: readonly Label[] }> {
   const { calls, invariants } = history.drill;
   if (!calls || invariants.some(({ kind }) => kind === 'at-most-one')) return;
   for (const timeline of history.clusters) {
     for (const [event, state] of replay(timeline)) {
       if (event.type !== 'links' || event.state !== 'open' || (state.scenario !== 'cut' && state.scenario !== 'kill-in-cut')) continue;
       for (const [call, { text }] of calls.entries()) {
-        const nodes = [...(exclusiveIn(history, state, call)[0]?.trueOn ?? [])].sort();
+        const nodes = [...(exclusiveReadRecords(history, state, call)[0]?.trueOn ?? [])].sort();
         if (nodes.length > 1 && !takesKey(text)) yield { text, nodes };
       }
     }
@@ -36,7 +40,7 @@ export function* splitReads(history: DrillHistory): Iterable<{ readonly text: st
 
 export const exclusiveReads: LookOracle = ({ history, state }) =>
   (history.drill.calls ?? []).flatMap(({ text, target }, call): readonly Problem[] => {
-    const record = exclusiveIn(history, state, call).find(({ trueOn }) => trueOn.size > 1);
+    const record = exclusiveReadRecords(history, state, call).find(({ trueOn }) => trueOn.size > 1);
     if (!record) return [];
     const nodes = [...record.trueOn].sort();
     const read = takesKey(text) ? `${text}, for key ${record.key},` : text;
@@ -44,7 +48,7 @@ export const exclusiveReads: LookOracle = ({ history, state }) =>
       {
         kind: 'true-twice',
         key: `true-twice ${call} ${record.key} ${nodes}`,
-        subject: calledIn(text),
+        subject: calledFunctionName(text),
         place: target ?? history.drill.place,
         nodes,
         details: [`${read} held only on node ${record.onlyOn} before the first fault, and now holds on ${nodesText(nodes)}`],

@@ -1,5 +1,5 @@
 /** Runs the drill oracles, on a cluster's current state (`problemsNow`) or on its whole timeline (`examine`). */
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import { consoleLabel, type DrillHistory, type Label, type ScenarioName, type Timeline } from '../../history/drill';
 import { handoverNote, outageProblem, outagesOf } from './availability';
 import { type Baseline, baselineOf } from './baseline';
@@ -9,36 +9,36 @@ import { crashProblem } from './crashes';
 import { deadNodeNotes, deadNodes } from './dead-nodes';
 import { deadlock } from './deadlock';
 import { withDetectionWindow } from './detection-window';
-import { exclusiveIn, exclusiveReads } from './exclusive-reads';
+import { exclusiveReadRecords, exclusiveReads } from './exclusive-reads';
 import { brokenInvariants, type Claims, confirmedOverlaps, eventualInvariants, forbiddenOverlap } from './invariants';
 import { largerSideNotes } from './larger-side';
 import { isBroken, lifecycleProblem } from './lifecycle';
-import { names, subjectOf } from './names';
+import { namesOracle, subjectOf } from './names';
 import { noLongerWorks } from './no-longer-works';
-import { observed } from './observed';
+import { observedValueOracle } from './observed';
 import { partitionsOf } from './partitions';
-import type { LookOracle, Moment, Problem } from './problem';
-import { reset } from './reset';
+import type { LookOracle, OracleContext, Problem } from './problem';
+import { stateResetOracle } from './reset';
 import { scriptProblem, vacancyNotes } from './script';
-import { singletons } from './singletons';
+import { singletonsOracle } from './singletons';
 import { allAnswered, nameKey, nodeOf, replay, stateOf, upNodes } from './state';
-import { calledIn, listOf, nodesText } from './text';
-import { mesh, views } from './views';
-import { checkWrites, valuesIn, writes } from './writes';
+import { calledFunctionName, listOf, nodesText } from './text';
+import { fullMeshOracle, viewsOracle } from './views';
+import { checkWrites, valuesIn, writesOracle } from './writes';
 
 export type { Problem } from './problem';
 
 const lookOracles: readonly LookOracle[] = [
-  mesh,
-  names,
-  singletons,
-  views,
+  fullMeshOracle,
+  namesOracle,
+  singletonsOracle,
+  viewsOracle,
   deadlock,
-  observed,
+  observedValueOracle,
   deadNodes,
-  writes,
+  writesOracle,
   eventualInvariants,
-  reset,
+  stateResetOracle,
   noLongerWorks,
   exclusiveReads,
 ];
@@ -49,7 +49,7 @@ export function problemsNow(history: DrillHistory, timeline: Timeline): readonly
   return [...problemsAt(moment), ...(timeline === history.control ? [] : awaitedRoles(moment))];
 }
 
-function problemsAt(moment: Moment): readonly Problem[] {
+function problemsAt(moment: OracleContext): readonly Problem[] {
   const { state } = moment;
   if (allAnswered(state)) return lookOracles.flatMap((oracle) => oracle(moment));
   const nodes = upNodes(state).filter((label) => !state.looks.has(label));
@@ -58,7 +58,7 @@ function problemsAt(moment: Moment): readonly Problem[] {
 }
 
 /** Keeps a new cluster unsettled until each role has had a holder, since a fault before the first election would test nothing. */
-function awaitedRoles({ history: { drill }, state }: Moment): readonly Problem[] {
+function awaitedRoles({ history: { drill }, state }: OracleContext): readonly Problem[] {
   if (state.judgedAt.some((at) => at > (state.setupAt ?? 0)) || (drill.expressions.setup && state.setupAt === undefined)) return [];
   return drill.invariants
     .filter(({ kind, name }) => kind === 'at-most-one' && !state.names.has(nameKey({ registry: 'role', name })))
@@ -83,7 +83,7 @@ export function isDamaged(history: DrillHistory, timeline: Timeline): boolean {
 /** Whether a write loss is still unconfirmed, because a node that is down may have the writes on disk. */
 const awaitsRestart = ({ kind, dead }: Problem): boolean => kind === 'write-lost' && dead !== undefined;
 
-function whileDown(problem: Problem, down: ReadonlySet<Label>): Problem {
+function withDownNodesCaveat(problem: Problem, down: ReadonlySet<Label>): Problem {
   if (problem.kind !== 'write-lost' || down.size === 0) return problem;
   const dead = [...down].sort();
   const details = problem.details.map((line) => line.replace('no node has', 'no running node has'));
@@ -91,7 +91,7 @@ function whileDown(problem: Problem, down: ReadonlySet<Label>): Problem {
 }
 
 /** A confirmed problem, with its time, scenario and preceding fault. */
-export interface Sighting {
+export interface DetectedProblem {
   readonly problem: Problem;
   readonly at: number;
   readonly scenario: ScenarioName;
@@ -102,7 +102,7 @@ export interface Sighting {
 }
 
 export interface Examination {
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly DetectedProblem[];
   /** Remarks on behaviour that is not reported as a failure. */
   readonly notes: readonly { readonly scenario: ScenarioName; readonly text: string }[];
   /** The acknowledged values that some node lacked when the cluster was judged. `duplicated` has those that a node stored twice. */
@@ -114,7 +114,7 @@ export interface Examination {
 
 export function examine(history: DrillHistory, timeline: Timeline, baseline: Baseline = baselineOf(history)): Examination {
   const { events } = timeline;
-  const sightings = new Map<string, Sighting>();
+  const sightings = new Map<string, DetectedProblem>();
   const notes: { scenario: ScenarioName; text: string }[] = [];
   const lost = new Set<number>();
   const duplicated = new Set<number>();
@@ -159,11 +159,15 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
     if (event.type === 'script-end') sight(scriptProblem(history, event));
     if (event.type === 'scenario-end' && isScriptFinished) for (const text of vacancyNotes(moment)) note(text, text);
-    if (event.type === 'disagreement' && !noted.has(`read ${event.call}`) && exclusiveIn(history, state, event.call).length === 0) {
+    if (
+      event.type === 'disagreement' &&
+      !noted.has(`read ${event.call}`) &&
+      exclusiveReadRecords(history, state, event.call).length === 0
+    ) {
       noted.add(`read ${event.call}`);
       note(
         `read ${event.call}`,
-        `The nodes answer ${calledIn(history.drill.calls?.[event.call]?.text ?? '')} differently. If they must agree, use --observe.`,
+        `The nodes answer ${calledFunctionName(history.drill.calls?.[event.call]?.text ?? '')} differently. If they must agree, use --observe.`,
       );
     }
     if (event.type === 'look') {
@@ -182,9 +186,9 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
       if (unsettled.some(({ since, at }) => event.at >= (since + at) / 2 && event.at <= at)) looks.push(problemsAt(moment));
     }
     if (event.type === 'judged') {
-      const lasting = event.settled ? [] : lastingOf(looks.length > 0 ? looks : [problemsAt(moment)]);
-      for (const problem of lasting) sight(whileDown(problem, down), true);
-      if (!event.settled && lasting.length === 0) sight(unrest(looks.at(-1) ?? []));
+      const lasting = event.settled ? [] : lastingProblems(looks.length > 0 ? looks : [problemsAt(moment)]);
+      for (const problem of lasting) sight(withDownNodesCaveat(problem, down), true);
+      if (!event.settled && lasting.length === 0) sight(neverSettledProblem(looks.at(-1) ?? []));
       for (const text of deadNodeNotes(moment).slice(0, 1)) note('dead-node', text);
       const has = (kind: Problem['kind']) => lasting.some((problem) => problem.kind === kind);
       const check = checkWrites(state);
@@ -197,7 +201,10 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
         if (absent.values.every((value) => stored.has(value))) {
           sightings.delete(absent.key);
           const away = nodesText(earlier.problem.dead ?? []);
-          note(`absent ${away}`, `${counted(absent.values.length, 'acknowledged write')} could not be read until ${away} had restarted.`);
+          note(
+            `absent ${away}`,
+            `${countWithNoun(absent.values.length, 'acknowledged write')} could not be read until ${away} had restarted.`,
+          );
           sight(still, true);
           absent = undefined;
         } else if (still) {
@@ -243,7 +250,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
  * Returns an inconclusive problem for a cluster that never settled but had no lasting problem. Differing views are ignored, since groups
  * with changing members never agree for long.
  */
-function unrest(problems: readonly Problem[]): Problem | undefined {
+function neverSettledProblem(problems: readonly Problem[]): Problem | undefined {
   const problem = problems.find(({ kind, key }) => kind !== 'views-differ' && key !== 'unanswered');
   if (!problem) return undefined;
   const details = [`The cluster kept changing and did not settle: ${problem.details[0]}. Try a longer --settle.`];
@@ -251,7 +258,7 @@ function unrest(problems: readonly Problem[]): Problem | undefined {
 }
 
 /** Returns the problems present in all looks. Looks that a node did not answer are ignored, unless there are no others. */
-function lastingOf(looks: readonly (readonly Problem[])[]): readonly Problem[] {
+function lastingProblems(looks: readonly (readonly Problem[])[]): readonly Problem[] {
   const complete = looks.filter((problems) => !problems.some(({ key }) => key === 'unanswered'));
   const counted = complete.length > 0 ? complete : looks;
   const keys = counted.map((problems) => new Set(problems.map(({ key }) => key)));

@@ -1,9 +1,9 @@
 /** The invariants of a drill. `eventually` must hold once the cluster has settled, and the others at every look, also during a fault. */
 import type { Holder, Invariant, Look, Pid } from '../../history/drill';
 import { placeOf, subjectOf } from './names';
-import type { LookOracle, Moment, Problem } from './problem';
+import type { LookOracle, OracleContext, Problem } from './problem';
 import { isRole, liveHolders, nodeOf, upNodes } from './state';
-import { byAnswer, isRaised, nodesText } from './text';
+import { isRaised, linesByAnswer, nodesText } from './text';
 
 /**
  * How long a name must have two holders to count as an overlap. Nodes answer at different moments, so one look can see both ends of a
@@ -21,7 +21,7 @@ export const isUnanswered = (look: Look | undefined, name: string): boolean =>
 export type Claims = Map<string, Map<Pid, number>>;
 
 /** Updates `claims` with the last look, and returns the names that two holders have held together for `overlapMs`. */
-export function confirmedOverlaps({ state }: Moment, claims: Claims): ReadonlyMap<string, readonly Pid[]> {
+export function confirmedOverlaps({ state }: OracleContext, claims: Claims): ReadonlyMap<string, readonly Pid[]> {
   const held = liveHolders(state);
   const up = upNodes(state);
   const overlaps = new Map<string, readonly Pid[]>();
@@ -44,7 +44,7 @@ export function confirmedOverlaps({ state }: Moment, claims: Claims): ReadonlyMa
 }
 
 /** Whether the invariant restricts this role or name. `unique_name` may omit the registry or scope of a Horde or syn name. */
-export function isAbout({ kind, name }: Invariant, holder: Pick<Holder, 'registry' | 'name'>): boolean {
+export function invariantCovers({ kind, name }: Invariant, holder: Pick<Holder, 'registry' | 'name'>): boolean {
   if (kind === 'at-most-one') return holder.registry === 'role' && holder.name === name;
   if (kind !== 'unique-name' || isRole(holder)) return false;
   const isScoped = holder.registry === 'horde' || holder.registry === 'syn';
@@ -52,11 +52,11 @@ export function isAbout({ kind, name }: Invariant, holder: Pick<Holder, 'registr
 }
 
 /** The overlap as a problem, if an invariant forbids it. */
-export function forbiddenOverlap(moment: Moment, key: string, pids: readonly Pid[]): Problem | undefined {
+export function forbiddenOverlap(moment: OracleContext, key: string, pids: readonly Pid[]): Problem | undefined {
   const record = moment.state.names.get(key);
   if (!record) return undefined;
 
-  const invariant = moment.history.drill.invariants.find((each) => isAbout(each, record));
+  const invariant = moment.history.drill.invariants.find((each) => invariantCovers(each, record));
   if (!invariant) return undefined;
   const nodes = [...new Set(pids.map(nodeOf))].sort();
   const subject = subjectOf(record);
@@ -64,7 +64,7 @@ export function forbiddenOverlap(moment: Moment, key: string, pids: readonly Pid
   return { kind: 'overlap', key: `overlap ${key}`, subject, place: placeOf(moment, record) ?? invariant.place, nodes, details };
 }
 
-export function brokenInvariants({ history, baseline, state }: Moment): readonly Problem[] {
+export function brokenInvariants({ history, baseline, state }: OracleContext): readonly Problem[] {
   if (history.drill.expressions.setup && (state.setupAt === undefined || state.lookedSince < state.setupAt)) return [];
   return history.drill.invariants.flatMap(({ kind, name, place, target }): readonly Problem[] => {
     const nodes = [...state.looks].flatMap(([label, { broken }]) => (broken.includes(name) ? [label] : []));
@@ -82,7 +82,7 @@ export const eventualInvariants: LookOracle = ({ history, state }) =>
     );
     if (answers.length === 0) return [];
     const about = { key: `eventually ${name}`, subject: `"${name}"`, place: target ?? place, nodes: answers.map(([label]) => label) };
-    const details = byAnswer(answers).map((line) => `"${name}" on ${line}`);
+    const details = linesByAnswer(answers).map((line) => `"${name}" on ${line}`);
     const isMistake = !state.fault && answers.length === state.looks.size && answers.every(([, answer]) => isRaised(answer));
     if (!isMistake) return [{ ...about, kind: 'never-true', details }];
     return [{ ...about, kind: 'unknown', details: [`"${name}" fails on every node, even without a fault: ${answers[0]?.[1]}`] }];

@@ -2,9 +2,9 @@
  * Determines whether the majority side stayed available during a partition. Doing nothing also satisfies safety invariants, so a pass must
  * mention it.
  */
-import { enumerated } from '../../../core/text/words';
+import { joinWithAnd } from '../../../core/text/words';
 import type { DrillHistory, Label, ScenarioName } from '../../history/drill';
-import { isAbout, isExclusive, isUnanswered, overlapMs } from './invariants';
+import { invariantCovers, isExclusive, isUnanswered, overlapMs } from './invariants';
 import { type Partition, partitionsOf, type Snapshot } from './partitions';
 import { nodeOf } from './state';
 
@@ -34,7 +34,7 @@ function largerSideIn({ drill }: DrillHistory, partition: Partition): LargerSide
   const roles = drill.invariants.filter(isExclusive).map((invariant) => {
     const { name } = invariant;
     const isHeld = ({ holders }: Snapshot) =>
-      [...holders.values()].flat().some((holder) => isAbout(invariant, holder) && nodes.includes(nodeOf(holder.pid)));
+      [...holders.values()].flat().some((holder) => invariantCovers(invariant, holder) && nodes.includes(nodeOf(holder.pid)));
     const wasRead = nodes.every((label) => latest.some(({ looks }) => !isUnanswered(looks.get(label), name)));
     return { name, held: latest.some(isHeld) || (hadTime && wasRead ? false : undefined) };
   });
@@ -46,7 +46,7 @@ function largerSideIn({ drill }: DrillHistory, partition: Partition): LargerSide
 export function largerSideNotes(history: DrillHistory, partition: Partition): readonly string[] {
   const side = largerSideIn(history, partition);
   if (!side) return [];
-  const nodes = enumerated(side.nodes);
+  const nodes = joinWithAnd(side.nodes);
   const vacant = side.roles.filter(({ held }) => held === false);
   return [
     ...vacant.map(({ name }) => `The larger side had no leader during the cut: none of ${nodes} held "${name}".`),

@@ -1,24 +1,24 @@
 /** Checks that each node boots, keeps its applications running, and stops on request. */
 
-import { shortened } from '../../../core/text/words';
+import { truncateLine } from '../../../core/text/words';
 import { consoleLabel, type DrillEvent, type EventOf, type Label, type NodeState, type Report } from '../../history/drill';
 import type { Baseline, Crash } from './baseline';
-import { deliberate } from './crashes';
+import { deliberateExitPattern } from './crashes';
 import type { Problem, ProblemKind } from './problem';
 
-const kinds: Readonly<Partial<Record<NodeState, ProblemKind>>> = {
+const problemKindByState: Readonly<Partial<Record<NodeState, ProblemKind>>> = {
   exited: 'application-exits',
   'boot-failed': 'boot-fails',
   'boot-hung': 'boot-hangs',
   'stop-hung': 'stop-hangs',
 };
 
-export const isBroken = (state: NodeState): boolean => state in kinds;
+export const isBroken = (state: NodeState): boolean => state in problemKindByState;
 
 /** `before` has the events of the timeline up to this one. */
 export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[], baseline: Baseline): Problem | undefined {
   if (event.type !== 'node' || event.node === consoleLabel) return undefined;
-  const kind = kinds[event.state];
+  const kind = problemKindByState[event.state];
   if (!kind) return undefined;
   const recent = kind === 'stop-hangs' ? [] : recentReports(event.node, event.at, before);
   const reports = recent.map(({ report }) => report);
@@ -31,7 +31,7 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
   const judgedAt = before.filter(({ type }) => type === 'judged').at(-1)?.at ?? 0;
   const origin =
     kind === 'application-exits'
-      ? originOf(
+      ? rootCrashOf(
           recent.filter(({ at }) => at >= judgedAt),
           culprit?.module,
           baseline,
@@ -39,7 +39,7 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
       : undefined;
   const first = reports
     .filter((report) => report.kind === 'crash' || report.kind === 'child-exit')
-    .find((each) => each === origin || (isUnusual(each, baseline) && !(origin && deliberate.test(each.reason))));
+    .find((each) => each === origin || (isAbsentFromControl(each, baseline) && !(origin && deliberateExitPattern.test(each.reason))));
   const isRepeated = first?.module === crash?.module && first?.reason === crash?.reason;
   const reason = event.reason ?? exit?.reason;
   return {
@@ -51,10 +51,12 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
     nodes: [event.node],
     details: [
       ...(first && !isRepeated
-        ? [`${first.module} ${first.kind === 'crash' ? 'crashed' : 'exited'} first on node ${event.node}: ${shortened(first.reason, 300)}`]
+        ? [
+            `${first.module} ${first.kind === 'crash' ? 'crashed' : 'exited'} first on node ${event.node}: ${truncateLine(first.reason, 300)}`,
+          ]
         : []),
-      ...(crash ? [`${crash.module} crashed on node ${event.node}: ${shortened(crash.reason, 300)}`] : []),
-      ...(reason && !/^:?shutdown$/.test(reason) ? [`node ${event.node}: ${causeOf(reason)}`] : []),
+      ...(crash ? [`${crash.module} crashed on node ${event.node}: ${truncateLine(crash.reason, 300)}`] : []),
+      ...(reason && !/^:?shutdown$/.test(reason) ? [`node ${event.node}: ${shortenExitReason(reason)}`] : []),
     ],
   };
 }
@@ -63,23 +65,23 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
 const knockOnMs = 500;
 
 /** Returns the crash in the user's code that started the cascade. Later crashes are often just restarts that hit its leftovers. */
-function originOf(recent: readonly EventOf<'report'>[], culprit: string | undefined, baseline: Baseline): Crash | undefined {
+function rootCrashOf(recent: readonly EventOf<'report'>[], culprit: string | undefined, baseline: Baseline): Crash | undefined {
   const began = recent.find(
     ({ report }) =>
-      'module' in report && report.module === culprit && (report.kind === 'supervisor-gave-up' || isUnusual(report, baseline)),
+      'module' in report && report.module === culprit && (report.kind === 'supervisor-gave-up' || isAbsentFromControl(report, baseline)),
   );
   return recent
     .flatMap(({ at, report }) => (began && at >= began.at - knockOnMs && report.kind === 'crash' ? [{ at, report }] : []))
     .find(
       ({ at, report }) =>
         report.place &&
-        isUnusual(report, baseline) &&
-        (report.module === culprit || (at <= (began?.at ?? 0) && !deliberate.test(report.reason))),
+        isAbsentFromControl(report, baseline) &&
+        (report.module === culprit || (at <= (began?.at ?? 0) && !deliberateExitPattern.test(report.reason))),
     )?.report;
 }
 
 /** Whether this crash or exit did not occur in the control run. */
-export function isUnusual(
+export function isAbsentFromControl(
   { module, place }: Extract<Report, { kind: 'crash' | 'child-exit' }>,
   { controlCrashes, controlExits }: Baseline,
 ): boolean {
@@ -92,9 +94,9 @@ export function gaveUpText({ supervisor, child, module }: Extract<Report, { kind
 }
 
 /** Shortens a long exit reason by dropping the outer supervisors, since the root cause comes last. */
-function causeOf(reason: string): string {
+function shortenExitReason(reason: string): string {
   const innermost = reason.lastIndexOf('failed to start child: ');
-  return shortened(reason.length > 500 && innermost > 0 ? `… ${reason.slice(innermost)}` : reason, 1500);
+  return truncateLine(reason.length > 500 && innermost > 0 ? `… ${reason.slice(innermost)}` : reason, 1500);
 }
 
 /**

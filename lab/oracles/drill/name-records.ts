@@ -21,7 +21,7 @@ export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonl
     state.names.set(key, record);
   }
   for (const [key, record] of state.names)
-    if (record.heldSince.size > 0 && !held.has(key) && !isUnseen(state, record)) record.heldSince = new Map();
+    if (record.heldSince.size > 0 && !held.has(key) && !holderMissedLook(state, record)) record.heldSince = new Map();
   // Infer no voluntary release after a fault, or while nodes join, when name conflicts also remove names.
   if (state.fault || (state.nodes.size > 1 && state.judgedAt.length === 0)) return;
 
@@ -40,7 +40,7 @@ function noteState({ at, judgedAt }: ClusterState, { samples }: NameRecord, pid:
 }
 
 /** Whether a holder's node missed the last look, so that the holder's state is unknown. */
-function isUnseen({ looks }: ClusterState, { last }: NameRecord): boolean {
+function holderMissedLook({ looks }: ClusterState, { last }: NameRecord): boolean {
   return last.some((pid) => !looks.has(pid.split('/', 1)[0] ?? ''));
 }
 

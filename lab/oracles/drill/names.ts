@@ -3,11 +3,11 @@ import type { Holder, Label, Look, Pid, Process } from '../../history/drill';
 import type { Place } from '../../history/place';
 import { isFromSetup, isFromWorkload, modulesOf } from './baseline';
 import type { ClusterState, NameRecord } from './cluster-state';
-import type { LookOracle, Moment, Problem } from './problem';
+import type { LookOracle, OracleContext, Problem } from './problem';
 import { isRole, liveHolders, liveProcesses, nameKey, nodeOf, upNodes } from './state';
 import { nodesText } from './text';
 
-export const names: LookOracle = (moment) => {
+export const namesOracle: LookOracle = (moment) => {
   const { state, baseline } = moment;
   const held = liveHolders(state);
   const processes = liveProcesses(state);
@@ -34,9 +34,10 @@ export const names: LookOracle = (moment) => {
     const [holder] = holders;
 
     if (!holder) {
-      const need = needOf(moment, key, record);
+      const need = holderExpectation(moment, key, record);
       if (need === 'none') return [];
-      const fate = unnamed.length > 0 ? `; its process runs on without the name on ${nodesText(nodesOf(unnamed))}` : fateOf(state, key);
+      const fate =
+        unnamed.length > 0 ? `; its process runs on without the name on ${nodesText(nodesOf(unnamed))}` : lastHolderText(state, key);
       const nodes = state.names.has(key) ? nodesOf(record.last) : [];
       return [
         {
@@ -70,7 +71,7 @@ export const names: LookOracle = (moment) => {
           ];
     }
     if (isRole(record)) return [];
-    const twins = unnamed.filter((pid) => isTwin(moment, key, record, processes.get(pid)));
+    const twins = unnamed.filter((pid) => isUnregisteredDuplicate(moment, key, record, processes.get(pid)));
     if (twins.length > 0) {
       const detail = `is held on node ${nodeOf(holder.pid)}, and its former holder runs on without it on ${nodesText(nodesOf(twins))}`;
       return [problem('twin', nodesOf([holder.pid, ...twins]), detail, twins.sort()[0])];
@@ -108,12 +109,12 @@ function isUnread(state: ClusterState, { registry, name }: NameRecord): boolean 
 }
 
 /** Whether this is a `:ra` cluster that never spanned nodes, so that each node has its own. */
-function isLocal({ baseline }: Moment, { registry, name }: NameRecord): boolean {
+function isLocal({ baseline }: OracleContext, { registry, name }: NameRecord): boolean {
   return registry === 'ra' && !baseline.sharedViews.has(`ra ${name}`);
 }
 
 /** Whether the name should have a holder now. */
-function needOf({ history, baseline, state }: Moment, key: string, record: NameRecord): 'certain' | 'likely' | 'none' {
+function holderExpectation({ history, baseline, state }: OracleContext, key: string, record: NameRecord): 'certain' | 'likely' | 'none' {
   const modules = modulesOf(record);
   const hasMajority = upNodes(state).length * 2 > history.drill.nodes;
   const here = state.names.has(key);
@@ -144,13 +145,18 @@ export function belongsToNode(name: string): boolean {
   return /@(?:127\.0\.0\.1|localhost)\b/.test(name);
 }
 
-function isTwin({ baseline }: Moment, key: string, { registry, isLasting }: NameRecord, process: Process | undefined): boolean {
+function isUnregisteredDuplicate(
+  { baseline }: OracleContext,
+  key: string,
+  { registry, isLasting }: NameRecord,
+  process: Process | undefined,
+): boolean {
   if (!process || !isLasting || baseline.transientNames.has(key)) return false;
   // Without a healthy baseline cluster, a process that lost the race for the name may be a standby, except with Horde.
   return baseline.standbyModules ? !baseline.standbyModules.has(process.module) : registry === 'horde';
 }
 
-function fateOf(state: ClusterState, key: string): string {
+function lastHolderText(state: ClusterState, key: string): string {
   const record = state.names.get(key);
   const [pid] = record?.last ?? [];
   if (!record || pid === undefined) return '';
@@ -159,7 +165,7 @@ function fateOf(state: ClusterState, key: string): string {
 }
 
 /** Returns the location of the holder's module, or of a user module that the name mentions, as in `{Highlander, Shop.Billing}`. */
-export function placeOf({ history, baseline, state }: Moment, record: NameRecord): Place | undefined {
+export function placeOf({ history, baseline, state }: OracleContext, record: NameRecord): Place | undefined {
   if (record.registry === 'role') {
     const invariant = history.drill.invariants.find(({ name }) => name === record.name);
     return invariant?.target ?? invariant?.place;

@@ -5,10 +5,10 @@ import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/dr
 import type { CallOutcome, CallOutline } from '../../history/traffic';
 import type { ClusterState } from './cluster-state';
 import type { LookOracle, Problem } from './problem';
-import { applyEvent, emptyState, incremental, stateOf, upNodes } from './state';
-import { byAnswer, calledIn, errorKey } from './text';
+import { applyEvent, emptyState, incrementalFold, stateOf, upNodes } from './state';
+import { calledFunctionName, errorKey, linesByAnswer } from './text';
 
-interface Sound {
+interface PreFaultOutcomes {
   readonly state: ClusterState;
   readonly worked: Set<number>;
   /** The errors seen, as `failureKey` strings. */
@@ -18,9 +18,9 @@ interface Sound {
 export const failureKey = ({ call, error = '' }: CallOutcome): string => `${call} ${errorKey(error)}`;
 
 /** Collects the call outcomes up to the first fault after the setup. */
-const soundOf = incremental<Sound>(
+const preFaultOutcomesOf = incrementalFold<PreFaultOutcomes>(
   () => ({ state: emptyState(), worked: new Set(), errors: new Set() }),
-  ({ state, worked, errors }: Sound, event: DrillEvent) => {
+  ({ state, worked, errors }: PreFaultOutcomes, event: DrillEvent) => {
     applyEvent(state, event);
     if (event.type !== 'calls' || (state.fault?.at ?? 0) > (state.setupAt ?? Infinity)) return;
     for (const outcome of event.outcomes) outcome.error === undefined ? worked.add(outcome.call) : errors.add(failureKey(outcome));
@@ -29,30 +29,30 @@ const soundOf = incremental<Sound>(
 
 /** The calls that have worked in a cluster without a fault. */
 export function workingCalls({ clusters }: DrillHistory): ReadonlySet<number> {
-  return new Set(clusters.flatMap((timeline) => [...soundOf(timeline).worked]));
+  return new Set(clusters.flatMap((timeline) => [...preFaultOutcomesOf(timeline).worked]));
 }
 
 /** Whether this error also occurs without a fault. The control is ignored if the call never works there, as it then lacks a quorum. */
-export function isUsual({ control, clusters }: DrillHistory, outcome: CallOutcome): boolean {
-  const timelines = soundOf(control).worked.has(outcome.call) ? [control, ...clusters] : clusters;
-  return timelines.some((timeline) => soundOf(timeline).errors.has(failureKey(outcome)));
+export function occursWithoutFault({ control, clusters }: DrillHistory, outcome: CallOutcome): boolean {
+  const timelines = preFaultOutcomesOf(control).worked.has(outcome.call) ? [control, ...clusters] : clusters;
+  return timelines.some((timeline) => preFaultOutcomesOf(timeline).errors.has(failureKey(outcome)));
 }
 
 /** Whether the drill repeats the call. Starts and removals run once per key, so their failures cannot be shown to persist. */
 export const isRepeated = (call: CallOutline | undefined): boolean => call?.role === 'change' || call?.role === 'read';
 
-type Failing = CallOutcome & { readonly node: Label };
+type FailingCall = CallOutcome & { readonly node: Label };
 
 /** Returns the calls that used to work and now fail. Empty without a running majority, when calls may fail by design. */
-function failingIn(history: DrillHistory, state: ClusterState): readonly Failing[] {
+function failingIn(history: DrillHistory, state: ClusterState): readonly FailingCall[] {
   if (upNodes(state).length * 2 <= history.drill.nodes) return [];
   const worked = workingCalls(history);
   const counts = (outcome: CallOutcome) =>
-    worked.has(outcome.call) && isRepeated(history.drill.calls?.[outcome.call]) && !isUsual(history, outcome);
+    worked.has(outcome.call) && isRepeated(history.drill.calls?.[outcome.call]) && !occursWithoutFault(history, outcome);
   return [...state.failedCalls].flatMap(([node, outcomes]) => outcomes.filter(counts).map((outcome) => ({ ...outcome, node })));
 }
 
-export const failingCalls = (history: DrillHistory, timeline: Timeline): readonly Failing[] => failingIn(history, stateOf(timeline));
+export const failingCalls = (history: DrillHistory, timeline: Timeline): readonly FailingCall[] => failingIn(history, stateOf(timeline));
 
 export const noLongerWorks: LookOracle = ({ history, state }) => {
   const failing = failingIn(history, state);
@@ -64,10 +64,10 @@ export const noLongerWorks: LookOracle = ({ history, state }) => {
       {
         kind: own.every(({ error }) => error?.startsWith('no answer')) ? 'unknown' : 'no-longer-works',
         key: `no-longer-works ${call}`,
-        subject: calledIn(text),
+        subject: calledFunctionName(text),
         place: own[0]?.place ?? target ?? history.drill.place,
         nodes: [...errors.keys()].sort(),
-        details: byAnswer([...errors].sort()),
+        details: linesByAnswer([...errors].sort()),
         doubtful: true,
       },
     ];

@@ -1,20 +1,23 @@
 /** Checks that `observe` returns the same value on every node, and still the value from after the setup. */
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { Elements, Label, Observation, ObservedValue } from '../../history/drill';
 import type { Place } from '../../history/place';
 import type { ClusterState } from './cluster-state';
 import { belongsToNode } from './names';
-import type { LookOracle, Moment, Problem } from './problem';
+import type { LookOracle, OracleContext, Problem } from './problem';
 import { mayHaveWritten } from './script';
 import { upNodes } from './state';
-import { byAnswer, listOf } from './text';
+import { linesByAnswer, listOf } from './text';
 
 export function observations(state: ClusterState): readonly (readonly [Label, Observation])[] {
   return [...state.looks].flatMap(([label, { observed }]) => (observed ? [[label, observed] as const] : []));
 }
 
 /** Returns the location of the user function that one of these expressions calls, or else that of the drill. */
-export function targetOf({ history: { drill } }: Pick<Moment, 'history'>, ...names: readonly ('observe' | 'write')[]): Place | undefined {
+export function targetOf(
+  { history: { drill } }: Pick<OracleContext, 'history'>,
+  ...names: readonly ('observe' | 'write')[]
+): Place | undefined {
   return names.map((name) => drill.expressions[name]?.target).find(Boolean) ?? drill.place;
 }
 
@@ -23,7 +26,7 @@ export function targetOf({ history: { drill } }: Pick<Moment, 'history'>, ...nam
  * `observe` names, or that is in the file it calls. Otherwise accepts the only moved one, though if `observe` calls a user function, only
  * when the nodes agree, as they would when all ask one process.
  */
-function movedProcess({ history: { drill }, state }: Moment, nodesAgree: boolean): Place | undefined {
+function movedProcess({ history: { drill }, state }: OracleContext, nodesAgree: boolean): Place | undefined {
   const { observe, setup } = drill.expressions;
   if (!observe || !state.fault) return undefined;
   const moved = [...state.names.values()].flatMap(({ name, holders }) => {
@@ -40,18 +43,21 @@ function movedProcess({ history: { drill }, state }: Moment, nodesAgree: boolean
 /**
  * Whether the observed value must survive faults unchanged. Not without a setup or if it names a node, since a takeover may then change it.
  */
-export function mustSurvive({ history, baseline }: Pick<Moment, 'history' | 'baseline'>, expected: Observation | undefined): boolean {
+export function mustSurvive(
+  { history, baseline }: Pick<OracleContext, 'history' | 'baseline'>,
+  expected: Observation | undefined,
+): boolean {
   if (!expected || !('text' in expected) || !history.drill.expressions.setup || baseline.observationDrifts) return false;
   return !belongsToNode(expected.text);
 }
 
-export const observed: LookOracle = (moment) => {
+export const observedValueOracle: LookOracle = (moment) => {
   const { history, baseline, state } = moment;
   const { expressions, nodes: size } = history.drill;
   const all = observations(state);
   if (!expressions.observe || all.length === 0 || (expressions.setup && state.setupAt === undefined)) return [];
   const subject = expressions.observe.text;
-  const details = byAnswer(all.map(([label, observation]) => [label, textOf(observation)]));
+  const details = linesByAnswer(all.map(([label, observation]) => [label, textOf(observation)]));
   const nodesAgree = new Set(all.map(([, observation]) => ('digest' in observation ? observation.digest : textOf(observation)))).size === 1;
   const problem = (kind: Problem['kind'], nodes: readonly Label[], lines = details): readonly Problem[] => [
     { kind, key: kind, subject, place: movedProcess(moment, nodesAgree) ?? targetOf(moment, 'observe'), nodes, details: lines },
@@ -66,13 +72,13 @@ export const observed: LookOracle = (moment) => {
   if (failing.length > 0) return problem('state-unreadable', failing);
 
   const values = all.flatMap(([label, observation]) => ('digest' in observation ? [[label, observation] as const] : []));
-  const isLong = ({ text }: ObservedValue) => text.length > longestWhole;
+  const isLong = ({ text }: ObservedValue) => text.length > maxFullValueLength;
   const { expected } = state;
   if (expected && 'digest' in expected && mustSurvive(moment, expected)) {
     const changed = values.filter(([, { digest }]) => digest !== expected.digest);
     const asDifference = changed.every(([, value]) => value.lost && (isLong(expected) || isLong(value)));
     const lines = asDifference
-      ? byAnswer(values.map(([label, value]) => [label, changeOf(value)]))
+      ? linesByAnswer(values.map(([label, value]) => [label, changeOf(value)]))
       : [`before: ${expected.text}`, ...details];
     if (mayHaveWritten(history, state)) {
       const [[, value] = []] = changed.filter(([, { lost }]) => lost?.count !== 0);
@@ -91,7 +97,7 @@ export const observed: LookOracle = (moment) => {
 };
 
 /** Values longer than this are shown as a diff. */
-const longestWhole = 80;
+const maxFullValueLength = 80;
 
 function elementsText({ count, some }: Elements): string {
   return [...some, ...(count > some.length ? [`and ${count - some.length} more`] : [])].join(', ');
@@ -100,14 +106,14 @@ function elementsText({ count, some }: Elements): string {
 function differenceOf(values: readonly (readonly [Label, ObservedValue])[], whole: readonly string[]): readonly string[] {
   if (values.every(([, { unshared }]) => !unshared?.count))
     return ['The nodes have the same elements, in a different order or arrangement. If that does not matter, sort the value.', ...whole];
-  const lines = byAnswer(values.map(([label, { unshared }]) => [label, unshared?.count ? elementsText(unshared) : 'none of them']));
+  const lines = linesByAnswer(values.map(([label, { unshared }]) => [label, unshared?.count ? elementsText(unshared) : 'none of them']));
   return ['The elements that not all nodes have:', ...lines];
 }
 
 function changeOf({ lost, added }: ObservedValue): string {
   if (!lost || !added) return 'as after the setup';
   const part = (verb: string, elements: Elements) =>
-    elements.count > 0 ? [`${verb} ${counted(elements.count, 'element')} (${elementsText(elements)})`] : [];
+    elements.count > 0 ? [`${verb} ${countWithNoun(elements.count, 'element')} (${elementsText(elements)})`] : [];
   return [...part('lost', lost), ...part('gained', added)].join(' and ') || 'the same elements as after the setup, in a different order';
 }
 

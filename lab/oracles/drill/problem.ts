@@ -69,11 +69,11 @@ export interface Problem {
   readonly doubtful?: boolean;
 }
 
-export interface Moment {
+export interface OracleContext {
   readonly history: DrillHistory;
   readonly baseline: Baseline;
   readonly state: ClusterState;
 }
 
 /** Returns the problems at the latest look of a connected cluster. They become failures only if they persist. */
-export type LookOracle = (moment: Moment) => readonly Problem[];
+export type LookOracle = (moment: OracleContext) => readonly Problem[];

@@ -1,14 +1,14 @@
 /** Detects a cluster-wide process whose state the calls had changed, and that is back at its initial state after a fault. */
-import { shortened } from '../../../core/text/words';
+import { truncateLine } from '../../../core/text/words';
 import { type DrillEvent, type DrillHistory, removalStep, type Timeline } from '../../history/drill';
 import type { ProcessState } from '../../history/traffic';
 import type { ClusterState, NameRecord, Sample } from './cluster-state';
 import { belongsToNode, placeOf, subjectOf } from './names';
 import type { LookOracle, Problem } from './problem';
-import { applyEvent, emptyState, incremental, liveHolders, nodeOf, stateOf } from './state';
+import { applyEvent, emptyState, incrementalFold, liveHolders, nodeOf, stateOf } from './state';
 
 /** How state fields behave normally. Entries of `restless` and `cyclic` have the form `MODULE FIELD`. */
-interface Habits {
+interface FieldBehaviour {
   readonly state: ClusterState;
   /** The modules whose state was sampled while the drill was idle. */
   readonly watched: Set<string>;
@@ -23,7 +23,7 @@ interface Habits {
 
 const digestOf = (fields: ProcessState | undefined, name: string) => fields?.find(({ field }) => field === name)?.digest;
 
-const differing = (one: ProcessState, other: ProcessState): readonly string[] =>
+const differingFields = (one: ProcessState, other: ProcessState): readonly string[] =>
   [...new Set([...one, ...other].map(({ field }) => field))].filter((field) => digestOf(one, field) !== digestOf(other, field));
 
 /**
@@ -39,9 +39,9 @@ function hasCycled(samples: readonly Sample[], now: Sample, field: string): bool
 
 const beginsRemovals = (event: DrillEvent): boolean => event.type === 'step' && event.text === removalStep;
 
-const habitsOf = incremental<Habits>(
+const fieldBehaviourOf = incrementalFold<FieldBehaviour>(
   () => ({ state: emptyState(), watched: new Set(), restless: new Set(), cyclic: new Set(), isQuiet: false, isOver: false }),
-  (habits: Habits, event: DrillEvent) => {
+  (habits: FieldBehaviour, event: DrillEvent) => {
     habits.isOver ||= beginsRemovals(event);
     if (habits.isOver) return;
     const { state } = habits;
@@ -52,7 +52,7 @@ const habitsOf = incremental<Habits>(
       const now = samples.at(-1);
       if (!now || !last) continue;
       if (habits.isQuiet) habits.watched.add(now.module);
-      for (const field of now === last ? [] : differing(last.fields, now.fields)) {
+      for (const field of now === last ? [] : differingFields(last.fields, now.fields)) {
         if (habits.isQuiet) habits.restless.add(`${now.module} ${field}`);
         if (now.pid === last.pid && hasCycled(samples, now, field)) habits.cyclic.add(`${now.module} ${field}`);
       }
@@ -64,21 +64,21 @@ const habitsOf = incremental<Habits>(
  * Returns the fields that the calls changed, excluding those that change by themselves in the control, the only run that idles without
  * faults.
  */
-function movedIn(history: DrillHistory, first: Sample, later: Sample): readonly string[] {
-  const { watched, restless } = habitsOf(history.control);
-  const moved = watched.has(first.module) ? differing(first.fields, later.fields) : [];
+function fieldsChangedByCalls(history: DrillHistory, first: Sample, later: Sample): readonly string[] {
+  const { watched, restless } = fieldBehaviourOf(history.control);
+  const moved = watched.has(first.module) ? differingFields(first.fields, later.fields) : [];
   return moved.filter((field) => !restless.has(`${first.module} ${field}`));
 }
 
 const timelinesOf = ({ control, clusters }: DrillHistory): readonly Timeline[] => [control, ...clusters];
 
 const isCyclic = (history: DrillHistory, module: string, field: string): boolean =>
-  timelinesOf(history).some((timeline) => habitsOf(timeline).cyclic.has(`${module} ${field}`));
+  timelinesOf(history).some((timeline) => fieldBehaviourOf(timeline).cyclic.has(`${module} ${field}`));
 
 /** Returns the names whose state the calls changed, so that a reset would have been detected. */
 export function namesWithState(history: DrillHistory): readonly string[] {
   const hasMoved = ({ samples: [first, ...later] }: NameRecord) =>
-    first && later.some((sample) => movedIn(history, first, sample).some((field) => !isCyclic(history, first.module, field)));
+    first && later.some((sample) => fieldsChangedByCalls(history, first, sample).some((field) => !isCyclic(history, first.module, field)));
   const recordsOf = (timeline: Timeline) => {
     const end = timeline.events.find(beginsRemovals)?.at ?? Infinity;
     return [...stateOf(timeline).names.values()].filter(({ firstSeenAt }) => firstSeenAt < end);
@@ -86,7 +86,7 @@ export function namesWithState(history: DrillHistory): readonly string[] {
   return [...new Set(history.clusters.flatMap(recordsOf).filter(hasMoved).map(subjectOf))];
 }
 
-export const reset: LookOracle = (moment) => {
+export const stateResetOracle: LookOracle = (moment) => {
   const { history, state } = moment;
   return [...state.names].flatMap(([key, record]): readonly Problem[] => {
     const past = record.samples.filter(({ at }) => at <= state.unsettledAt);
@@ -97,17 +97,17 @@ export const reset: LookOracle = (moment) => {
     // A holder whose state could not be read may still be loading it.
     if (!record.holders.get(now.pid)?.state || exit?.finished || belongsToNode(record.name)) return [];
 
-    const moved = movedIn(history, first, before);
+    const moved = fieldsChangedByCalls(history, first, before);
     const isBack = (field: string) => digestOf(now.fields, field) === digestOf(first.fields, field);
     const lost = moved.filter((field) => isBack(field) && !isCyclic(history, now.module, field));
     // A randomly initialized field, such as a shuffled deck, resets to an unseen value. Any other non-initial value means the state was
     // recovered.
     const isNew = (field: string) =>
-      startsVary(history, now.module, field) && !past.some(({ fields }) => digestOf(fields, field) === digestOf(now.fields, field));
+      initialValueVaries(history, now.module, field) && !past.some(({ fields }) => digestOf(fields, field) === digestOf(now.fields, field));
     if (lost.length === 0 || !moved.every((field) => isBack(field) || isNew(field))) return [];
 
     const shown = ({ fields }: Sample) =>
-      shortened(fields.flatMap(({ field, text }) => (lost.includes(field) ? text : [])).join('; ') || 'these fields are absent', 400);
+      truncateLine(fields.flatMap(({ field, text }) => (lost.includes(field) ? text : [])).join('; ') || 'these fields are absent', 400);
     const subject = subjectOf(record);
     return [
       {
@@ -130,7 +130,7 @@ export const reset: LookOracle = (moment) => {
 /**
  * Whether the field's initial value varies between runs for the same name. If no name occurs twice, compares all of the module's processes.
  */
-function startsVary(history: DrillHistory, module: string, field: string): boolean {
+function initialValueVaries(history: DrillHistory, module: string, field: string): boolean {
   const starts = timelinesOf(history).flatMap((timeline) =>
     [...stateOf(timeline).names].flatMap(
       ([

@@ -1,11 +1,11 @@
 /** Checks that a script's assertions held, and that it checked anything at all. */
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { DrillHistory } from '../../history/drill';
 import type { ScriptCall, ScriptEnd } from '../../history/script';
 import type { ClusterState } from './cluster-state';
-import type { Moment, Problem } from './problem';
+import type { OracleContext, Problem } from './problem';
 import { allAnswered, liveHolders, upNodes } from './state';
-import { calledIn } from './text';
+import { calledFunctionName } from './text';
 
 export function scriptProblem({ drill }: DrillHistory, { outcome, place, text, details, assertions }: ScriptEnd): Problem | undefined {
   const about = { key: 'script', subject: text, place, nodes: [] };
@@ -22,12 +22,12 @@ export function checkedByScript({ clusters }: DrillHistory): readonly string[] {
     .filter(({ events }) => events.some(({ type }) => type === 'script-call'))
     .flatMap(({ events }) => events.flatMap((event) => (event.type === 'script-end' ? event.assertions : [])));
   const most = Math.max(0, ...counts);
-  return most > 0 ? [counted(most, 'assertion')] : [];
+  return most > 0 ? [countWithNoun(most, 'assertion')] : [];
 }
 
 /** Whether the script has made a call that may change state. Predicates and the expression of `observe` only read. */
 export function mayHaveWritten({ drill }: DrillHistory, { scriptCalls }: ClusterState): boolean {
-  return [...scriptCalls].some((text) => text !== drill.expressions.observe?.text && !calledIn(text).endsWith('?'));
+  return [...scriptCalls].some((text) => text !== drill.expressions.observe?.text && !calledFunctionName(text).endsWith('?'));
 }
 
 /** Whether a majority of the nodes runs on one side. */
@@ -38,7 +38,7 @@ export function hasMajority({ drill }: DrillHistory, state: ClusterState): boole
 }
 
 /** Notes the roles left without a holder, since they satisfy `at_most_one` trivially. `largerSideNotes` covers the same during a cut. */
-export function vacancyNotes({ history, state }: Moment): readonly string[] {
+export function vacancyNotes({ history, state }: OracleContext): readonly string[] {
   if (state.links.state !== 'open' || !allAnswered(state) || !hasMajority(history, state)) return [];
   return [...state.names]
     .filter(([key, { registry }]) => registry === 'role' && !liveHolders(state).has(key))

@@ -3,7 +3,7 @@ import type { LookOracle, Problem } from './problem';
 import { liveProcesses, nodeOf } from './state';
 import { nodesText } from './text';
 
-export const singletons: LookOracle = ({ baseline, state }) => {
+export const singletonsOracle: LookOracle = ({ baseline, state }) => {
   const processes = [...liveProcesses(state)];
   return [...baseline.singletons].flatMap(([module, { place }]): readonly Problem[] => {
     const pids = processes.flatMap(([pid, process]) => (process.module === module ? [pid] : [])).sort();

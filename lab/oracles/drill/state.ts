@@ -128,7 +128,7 @@ export function* replay({ events }: Timeline): Generator<readonly [DrillEvent, C
 }
 
 /** Returns a fold over a timeline that, when the timeline has grown since the last call, reads only the new events. */
-export function incremental<T>(create: () => T, step: (folded: T, event: DrillEvent) => void): (timeline: Timeline) => T {
+export function incrementalFold<T>(create: () => T, step: (folded: T, event: DrillEvent) => void): (timeline: Timeline) => T {
   const cache = new WeakMap<DrillEvent, { folded: T; read: number; last: DrillEvent | undefined }>();
   return ({ events }) => {
     const [first] = events;
@@ -142,7 +142,7 @@ export function incremental<T>(create: () => T, step: (folded: T, event: DrillEv
 }
 
 /** Returns the state after the last event. The object is cached, and a later call mutates it if the timeline has grown. */
-export const stateOf = incremental(emptyState, applyEvent);
+export const stateOf = incrementalFold(emptyState, applyEvent);
 
 /** The nodes that run the application, sorted. */
 export function upNodes(state: ClusterState): readonly Label[] {
@@ -167,18 +167,18 @@ export function isRole({ registry }: Pick<Holder, 'registry'>): boolean {
   return registry === 'role' || registry === 'oban' || registry === 'ra';
 }
 
-interface Live {
+interface LiveIndex {
   readonly looks: readonly Look[];
   readonly processes: ReadonlyMap<Pid, Process>;
   readonly holders: ReadonlyMap<string, readonly Holder[]>;
 }
 
 /** Caches the live processes and holders, since most looks are unchanged and a cluster may have thousands of names. */
-const lastLive = new WeakMap<ClusterState, Live>();
+const liveIndexCache = new WeakMap<ClusterState, LiveIndex>();
 
-function liveOf(state: ClusterState): Live {
+function liveIndexOf(state: ClusterState): LiveIndex {
   const looks = [...state.looks.values()];
-  const last = lastLive.get(state);
+  const last = liveIndexCache.get(state);
   if (last?.looks.length === looks.length && looks.every((look, index) => look === last.looks[index])) return last;
   const processes = new Map(looks.flatMap((look) => Object.entries(look.processes)));
   const holders = new Map<string, Holder[]>();
@@ -188,15 +188,15 @@ function liveOf(state: ClusterState): Live {
     if (!known.some(({ pid }) => pid === holder.pid)) holders.set(nameKey(holder), [...known, holder]);
   }
   const live = { looks, processes, holders };
-  lastLive.set(state, live);
+  liveIndexCache.set(state, live);
   return live;
 }
 
 export function liveProcesses(state: ClusterState): ReadonlyMap<Pid, Process> {
-  return liveOf(state).processes;
+  return liveIndexOf(state).processes;
 }
 
 /** The different live holders of each name at the last look, by `nameKey`. */
 export function liveHolders(state: ClusterState): ReadonlyMap<string, readonly Holder[]> {
-  return liveOf(state).holders;
+  return liveIndexOf(state).holders;
 }

@@ -1,12 +1,12 @@
 /** Text helpers for the oracles' messages. */
 
-import { enumerated } from '../../../core/text/words';
+import { joinWithAnd } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
 
 /** `a, b and c`; beyond `most` items, `a, b and 7 more`. */
 export function listOf(items: readonly (string | number)[], most = 10): string {
   const shown = items.length > most ? [...items.slice(0, most), `${items.length - most} more`] : items;
-  return enumerated(shown);
+  return joinWithAnd(shown);
 }
 
 export function nodesText(nodes: readonly Label[]): string {
@@ -14,7 +14,7 @@ export function nodesText(nodes: readonly Label[]): string {
 }
 
 /** A line for each different answer, with the nodes that gave it. */
-export function byAnswer(answers: Iterable<readonly [Label, string]>): readonly string[] {
+export function linesByAnswer(answers: Iterable<readonly [Label, string]>): readonly string[] {
   const nodes = new Map<string, Label[]>();
   for (const [label, answer] of answers) nodes.set(answer, [...(nodes.get(answer) ?? []), label]);
   return [...nodes].map(([answer, labels]) => `${nodesText(labels)}: ${answer}`);
@@ -30,7 +30,7 @@ export function errorKey(answer = ''): string {
 }
 
 /** `Shop.add` for `Shop.add(key, i)`. */
-export const calledIn = (text: string): string => /^[:A-Z][\w.]*[?!]?(?=\()/.exec(text)?.[0] ?? text;
+export const calledFunctionName = (text: string): string => /^[:A-Z][\w.]*[?!]?(?=\()/.exec(text)?.[0] ?? text;
 
 /** Whether the call's source depends on the key, through `key` or `started`. */
 export const takesKey = (text: string): boolean => /\b(?:key|started)\b/.test(text);

@@ -1,24 +1,24 @@
 /** Checks that all nodes are connected, and agree on each group, membership and Mnesia's running nodes. */
 import type { Label, View } from '../../history/drill';
 import { viewKey } from './baseline';
-import type { LookOracle, Moment, Problem } from './problem';
+import type { LookOracle, OracleContext, Problem } from './problem';
 import { liveProcesses } from './state';
-import { byAnswer, listOf } from './text';
+import { linesByAnswer, listOf } from './text';
 
-export const mesh: LookOracle = ({ state }) => {
+export const fullMeshOracle: LookOracle = ({ state }) => {
   const labels = [...state.looks.keys()];
   const missing = [...state.looks]
     .map(([label, { peers }]) => [label, labels.filter((other) => other !== label && !peers.includes(other))] as const)
     .filter(([, others]) => others.length > 0);
   if (missing.length === 0) return [];
-  const details = byAnswer(missing.map(([label, others]) => [label, `not connected to ${listOf(others)}`]));
+  const details = linesByAnswer(missing.map(([label, others]) => [label, `not connected to ${listOf(others)}`]));
   return [{ kind: 'no-mesh', key: 'no-mesh', subject: 'the cluster', nodes: missing.map(([label]) => label), details }];
 };
 
 /** How many disputed members are tracked per view: enough to find a persistent disagreement in a group with changing members. */
-const mostDisputed = 20;
+const maxDisputedMembers = 20;
 
-export const views: LookOracle = (moment) => {
+export const viewsOracle: LookOracle = (moment) => {
   const all = new Map<string, { view: View; members: Map<Label, readonly string[]> }>();
   for (const [label, look] of moment.state.looks) {
     for (const view of look.views) {
@@ -27,10 +27,14 @@ export const views: LookOracle = (moment) => {
       entry.members.set(label, view.members);
     }
   }
-  return [...all.values()].flatMap(({ view, members }) => disputes(moment, view, members));
+  return [...all.values()].flatMap(({ view, members }) => viewDisagreements(moment, view, members));
 };
 
-function disputes({ history, baseline, state }: Moment, view: View, listed: ReadonlyMap<Label, readonly string[]>): readonly Problem[] {
+function viewDisagreements(
+  { history, baseline, state }: OracleContext,
+  view: View,
+  listed: ReadonlyMap<Label, readonly string[]>,
+): readonly Problem[] {
   const { kind } = view;
   // A Mnesia, `:ra` or Horde cluster that never spanned nodes is local to each node.
   if ((kind === 'mnesia' || kind === 'ra' || kind === 'horde') && !baseline.sharedViews.has(viewKey(view))) return [];
@@ -45,12 +49,12 @@ function disputes({ history, baseline, state }: Moment, view: View, listed: Read
   const disputed = [...new Set(answers.flatMap(([, members]) => members))].filter((member) => sets.some((set) => !set.has(member))).sort();
   if (disputed.length === 0) return [];
   const subject = viewText(view);
-  const details = byAnswer(answers.map(([label, members]) => [label, members.length > 0 ? listOf(members) : 'none'])).map(
+  const details = linesByAnswer(answers.map(([label, members]) => [label, members.length > 0 ? listOf(members) : 'none'])).map(
     (line) => `${subject}, seen from ${line}`,
   );
   const processes = liveProcesses(state);
   const place = disputed.map((member) => processes.get(member)?.place).find(Boolean) ?? history.landmarks[kind];
-  return disputed.slice(0, mostDisputed).map((member) => ({
+  return disputed.slice(0, maxDisputedMembers).map((member) => ({
     kind: kind === 'mnesia' ? 'mnesia-split' : 'views-differ',
     key: `view ${viewKey(view)} ${member}`,
     subject,

@@ -6,7 +6,7 @@ import type { Label } from '../../history/drill';
 import type { ClusterState } from './cluster-state';
 import { observations, targetOf } from './observed';
 import type { LookOracle, Problem } from './problem';
-import { byAnswer, listOf } from './text';
+import { linesByAnswer, listOf } from './text';
 
 export interface WriteCheck {
   /** Acknowledged, and on at least one node. */
@@ -54,7 +54,7 @@ function countsOf(values: readonly number[]): ReadonlyMap<number, number> {
 
 export const valuesIn = (perNode: ReadonlyMap<Label, readonly number[]>): readonly number[] => [...new Set([...perNode.values()].flat())];
 
-export const writes: LookOracle = (moment) => {
+export const writesOracle: LookOracle = (moment) => {
   const { history, state } = moment;
   const check = checkWrites(state);
   const { write, observe } = history.drill.expressions;
@@ -63,7 +63,7 @@ export const writes: LookOracle = (moment) => {
   const problems: Problem[] = [];
   const add = (kind: Problem['kind'], perNode: ReadonlyMap<Label, readonly number[]>, verb: string, subject = write.text) => {
     if (perNode.size === 0) return;
-    const details = byAnswer([...perNode].map(([label, values]) => [label, `${verb} ${listOf(values)}`]));
+    const details = linesByAnswer([...perNode].map(([label, values]) => [label, `${verb} ${listOf(values)}`]));
     problems.push({ kind, key: kind, subject, place, nodes: [...perNode.keys()].sort(), count: valuesIn(perNode).length, details });
   };
 

@@ -24,17 +24,18 @@ export interface ValueChange {
 export type Change = CountChange | ValueChange;
 
 /** With more unmatched rows than this, rows are paired by position instead of by similarity. */
-const mostCompared = 200;
+const maxRowsPairedBySimilarity = 200;
 
 /** `keys` has the primary key of each table where it is one column. */
 export function changesOf(actual: Tables, expected: Tables, keys: Readonly<Record<string, string>>): readonly Change[] {
   return [...new Set([...Object.keys(actual), ...Object.keys(expected)])].sort().flatMap((table): Change[] => {
     const [got = [], wanted = []] = [actual[table], expected[table]];
     const key = keys[table] ?? '';
-    const values = paired(surplus(got, wanted, rowText), surplus(wanted, got, rowText), key).flatMap(([row, other]) =>
-      Object.entries(row).flatMap(([column, value]) =>
-        value === other[column] ? [] : [{ table, column, got: value, wanted: other[column] ?? 'NULL', row }],
-      ),
+    const values = pairRows(multisetDifference(got, wanted, rowText), multisetDifference(wanted, got, rowText), key).flatMap(
+      ([row, other]) =>
+        Object.entries(row).flatMap(([column, value]) =>
+          value === other[column] ? [] : [{ table, column, got: value, wanted: other[column] ?? 'NULL', row }],
+        ),
     );
     return got.length === wanted.length
       ? values
@@ -43,19 +44,19 @@ export function changesOf(actual: Tables, expected: Tables, keys: Readonly<Recor
 }
 
 /** Returns the rows without masking ids or times. Ignored tables and columns are removed. */
-function plainTables(all: Rows, history: History): Tables {
+function unmaskedTables(all: Rows, history: History): Tables {
   const withNulls = (row: Rows[string][number]) =>
     Object.fromEntries(Object.entries(row).map(([column, value]) => [column, value ?? 'NULL']));
   return Object.fromEntries(Object.entries(withoutIgnored(all, history)).map(([table, list]) => [table, list.map(withNulls)]));
 }
 
 /** Returns the run's changes to the rows, unmasked. `wanted` is the value before the run. */
-export function writtenIn({ rows, before }: Run, history: History): readonly Change[] {
-  return changesOf(plainTables(rows, history), plainTables(before, history), history.keys);
+export function rowChangesIn({ rows, before }: Run, history: History): readonly Change[] {
+  return changesOf(unmaskedTables(rows, history), unmaskedTables(before, history), history.keys);
 }
 
 /** A row that a run updated or deleted, with unmasked values. */
-export interface Touched {
+export interface ModifiedRow {
   readonly table: string;
   readonly key: string | undefined;
   readonly before: Row;
@@ -64,12 +65,12 @@ export interface Touched {
   readonly columns: readonly string[];
 }
 
-export function touchedIn(run: Run, history: History): readonly Touched[] {
-  const now = plainTables(run.rows, history);
-  return Object.entries(plainTables(run.before, history)).flatMap(([table, earlier]) => {
+export function modifiedRowsIn(run: Run, history: History): readonly ModifiedRow[] {
+  const now = unmaskedTables(run.rows, history);
+  return Object.entries(unmaskedTables(run.before, history)).flatMap(([table, earlier]) => {
     const [key = '', later = []] = [history.keys[table], now[table]];
-    const gone = surplus(earlier, later, rowText);
-    const successors = new Map(paired(gone, surplus(later, earlier, rowText), key));
+    const gone = multisetDifference(earlier, later, rowText);
+    const successors = new Map(pairRows(gone, multisetDifference(later, earlier, rowText), key));
     return gone.map((before) => {
       const successor = successors.get(before);
       const after = successor?.[key] === before[key] ? successor : undefined;
@@ -86,7 +87,7 @@ export const referencedTable = (value: string): string | undefined => /^<(\S+) [
 export const isNumber = (value: string): boolean => /^-?\d+(?:\.\d+)?$/.test(value);
 
 /** The items of `mine` that `theirs` lacks, counting repeats. */
-export function surplus<T>(mine: readonly T[], theirs: readonly T[], nameOf: (item: T) => string): readonly T[] {
+export function multisetDifference<T>(mine: readonly T[], theirs: readonly T[], nameOf: (item: T) => string): readonly T[] {
   const left = new Map<string, number>();
   for (const name of theirs.map(nameOf)) left.set(name, (left.get(name) ?? 0) + 1);
   return mine.filter((item) => {
@@ -96,7 +97,7 @@ export function surplus<T>(mine: readonly T[], theirs: readonly T[], nameOf: (it
 }
 
 /** Pairs rows by primary key, then the rest by similarity if both sides have equally many left. */
-function paired(mine: readonly Row[], theirs: readonly Row[], key: string): readonly (readonly [Row, Row])[] {
+function pairRows(mine: readonly Row[], theirs: readonly Row[], key: string): readonly (readonly [Row, Row])[] {
   const byKey = new Map<string | undefined, Row[]>();
   for (const row of theirs) if (!byKey.get(row[key])?.push(row)) byKey.set(row[key], [row]);
   const pairs: (readonly [Row, Row])[] = [];
@@ -107,7 +108,8 @@ function paired(mine: readonly Row[], theirs: readonly Row[], key: string): read
   const left = [...byKey.values()].flat();
   if (left.length !== unpaired.length) return pairs;
   for (const row of unpaired) {
-    const likeness = left.length > mostCompared ? [0] : left.map((other) => Object.keys(row).filter((c) => row[c] === other[c]).length);
+    const likeness =
+      left.length > maxRowsPairedBySimilarity ? [0] : left.map((other) => Object.keys(row).filter((c) => row[c] === other[c]).length);
     for (const other of left.splice(likeness.indexOf(Math.max(...likeness)), 1)) pairs.push([row, other]);
   }
   return pairs;

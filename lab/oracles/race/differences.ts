@@ -1,11 +1,11 @@
 /** Describes how an outcome differs from the expected one, one line per difference, with secrets masked. */
 
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import { effectKindOf } from '../../history/effects';
-import { type Change, isValueChange, referencedTable, surplus, type ValueChange } from './changes';
+import { type Change, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
 import { type Outcome, sides } from './outcome';
 import { subjectOf, withoutCodes } from './outside';
-import { hidden, isSecretColumn, isTelling } from './secrets';
+import { isSecretColumn, mayBeSecret, secretPlaceholder } from './secrets';
 
 export interface Comparison {
   readonly actual: Outcome;
@@ -15,26 +15,26 @@ export interface Comparison {
   hide(text: string): string;
 }
 
-const longestValue = 80;
-const context = 20;
-const mostLines = 20;
+const maxValueLength = 80;
+const contextChars = 20;
+const maxLines = 20;
 
 /** `where` names the expected outcome: "in a serial order". */
 export function differences(comparison: Comparison, where: string): readonly string[] {
   const { actual, expected, hide } = comparison;
   const line = (subject: string, got: string, wanted: string) => {
     const [mine, theirs] = differingParts(got, wanted);
-    return `${subject}: ${mine}; ${where}: ${mine === theirs ? `another value (${hidden})` : theirs}`;
+    return `${subject}: ${mine}; ${where}: ${mine === theirs ? `another value (${secretPlaceholder})` : theirs}`;
   };
   const term = (subject: string, got: string, wanted: string) => (got === wanted ? [] : [line(subject, hide(got), hide(wanted))]);
-  const changes = tellingChanges(comparison.changes);
-  const rows = changes.slice(0, mostLines).flatMap((change) => {
+  const changes = withoutReferenceChanges(comparison.changes);
+  const rows = changes.slice(0, maxLines).flatMap((change) => {
     const kind = effectKindOf(change.table);
     if (kind && !(kind === 'job' && isValueChange(change))) {
       const shown = (value: string | number) => withoutCodes(hide(`${value}`));
       return [line(subjectOf(change, comparison), shown(change.got), shown(change.wanted))];
     }
-    if (!isValueChange(change)) return [line(change.table, counted(change.got, 'row'), `${change.wanted}`)];
+    if (!isValueChange(change)) return [line(change.table, countWithNoun(change.got, 'row'), `${change.wanted}`)];
     const subject = kind ? subjectOf(change, comparison) : `${change.table}.${change.column}`;
     const target = referencedTable(change.got);
     const which = rowName(change, comparison);
@@ -42,18 +42,20 @@ export function differences(comparison: Comparison, where: string): readonly str
     return partsOf(change, hide).map(([path, got, wanted]) => line(subject + path + which, got, wanted));
   });
   return [
-    ...rows.slice(0, mostLines),
-    ...(Math.max(changes.length, rows.length) > mostLines ? ['… and more differences in the rows'] : []),
+    ...rows.slice(0, maxLines),
+    ...(Math.max(changes.length, rows.length) > maxLines ? ['… and more differences in the rows'] : []),
     ...term('observe', observedText(actual), observedText(expected)),
     ...sides.flatMap((side) =>
-      actual.kinds[side] === expected.kinds[side] ? [] : term(`call ${side}`, brief(actual.answers[side]), brief(expected.answers[side])),
+      actual.kinds[side] === expected.kinds[side]
+        ? []
+        : term(`call ${side}`, elideStructFields(actual.answers[side]), elideStructFields(expected.answers[side])),
     ),
   ];
 }
 
 /** Elides the struct fields of a long result, since only its tag is compared. */
-function brief(answer: string): string {
-  const struct = answer.length > longestValue && /%[\w.]*\{/.exec(answer);
+function elideStructFields(answer: string): string {
+  const struct = answer.length > maxValueLength && /%[\w.]*\{/.exec(answer);
   if (!struct) return answer;
   const [before, rest] = [answer.slice(0, struct.index), answer.slice(struct.index)];
   let depth = 0;
@@ -62,10 +64,10 @@ function brief(answer: string): string {
     if (mark !== ',') depth += mark === '{' ? 1 : -1;
     return mark === ',' && depth <= 0;
   });
-  return `${before}${struct[0]}…}${hasMore ? ', …' : ''}${closers(before)}`;
+  return `${before}${struct[0]}…}${hasMore ? ', …' : ''}${closingBrackets(before)}`;
 }
 
-const closers = (opening: string): string =>
+const closingBrackets = (opening: string): string =>
   [...opening.replace(/"(?:[^"\\]|\\.)*"|[^[\]{}]/g, '')].reduce(
     (open, bracket) => ('[{'.includes(bracket) ? (bracket === '[' ? ']' : '}') + open : open.slice(1)),
     '',
@@ -75,7 +77,7 @@ const closers = (opening: string): string =>
  * Drops changed row references unless nothing else changed. A new row's placeholder is a hash of its content, so they only repeat another
  * change.
  */
-export function tellingChanges(changes: readonly Change[]): readonly Change[] {
+export function withoutReferenceChanges(changes: readonly Change[]): readonly Change[] {
   const telling = changes.filter((change) => !(isValueChange(change) && referencedTable(change.got) && referencedTable(change.wanted)));
   return telling.length > 0 ? telling : changes;
 }
@@ -87,7 +89,7 @@ export function observedText({ observed }: Outcome): string {
 export function shownValue(table: string, column: string, value: string, hide: Comparison['hide']): string {
   const target = referencedTable(value);
   if (target) return `a row of ${target}`;
-  return isSecretColumn(table, column) && isTelling(value) ? hidden : hide(value) || '""';
+  return isSecretColumn(table, column) && mayBeSecret(value) ? secretPlaceholder : hide(value) || '""';
 }
 
 /** Returns e.g. ` (where name is tea)` if the table has other rows and some column identifies this one. */
@@ -106,16 +108,16 @@ function rowName({ table, row }: ValueChange, { actual, changes, hide }: Compari
   return others.length > 0 && column !== undefined ? ` (where ${column} is ${value})` : '';
 }
 
-type Part = readonly [path: string, got: string, wanted: string];
+type ValueDifference = readonly [path: string, got: string, wanted: string];
 
 /** Returns the actual and expected values to show. For long JSON documents, returns only the members that differ. */
-function partsOf({ table, column, got, wanted }: ValueChange, hide: Comparison['hide']): readonly Part[] {
-  const isLong = Math.max(got.length, wanted.length) > longestValue && !isSecretColumn(table, column);
-  const parts = isLong ? jsonParts(parsed(got), parsed(wanted), '', hide) : [];
+function partsOf({ table, column, got, wanted }: ValueChange, hide: Comparison['hide']): readonly ValueDifference[] {
+  const isLong = Math.max(got.length, wanted.length) > maxValueLength && !isSecretColumn(table, column);
+  const parts = isLong ? jsonParts(tryParseJson(got), tryParseJson(wanted), '', hide) : [];
   return parts.length > 0 ? parts : [['', shownValue(table, column, got, hide), shownValue(table, column, wanted, hide)]];
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -126,17 +128,17 @@ function parsed(text: string): unknown {
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-function jsonParts(got: unknown, wanted: unknown, path: string, hide: Comparison['hide']): readonly Part[] {
+function jsonParts(got: unknown, wanted: unknown, path: string, hide: Comparison['hide']): readonly ValueDifference[] {
   const textOf = (value: unknown) => JSON.stringify(value) ?? 'absent';
   if (textOf(got) === textOf(wanted)) return [];
   if (isSecretColumn('', path.split('.').at(-1) ?? ''))
-    return [[path, got === undefined ? 'absent' : hidden, wanted === undefined ? 'absent' : hidden]];
+    return [[path, got === undefined ? 'absent' : secretPlaceholder, wanted === undefined ? 'absent' : secretPlaceholder]];
   if (isObject(got) && isObject(wanted))
     return Object.keys({ ...got, ...wanted }).flatMap((key) => jsonParts(got[key], wanted[key], `${path}.${hide(key)}`, hide));
   if (Array.isArray(got) && Array.isArray(wanted)) {
-    const [extra, missing] = [surplus(got, wanted, textOf), surplus(wanted, got, textOf)];
+    const [extra, missing] = [multisetDifference(got, wanted, textOf), multisetDifference(wanted, got, textOf)];
     const items = (all: readonly unknown[], own: readonly unknown[]) =>
-      counted(all.length, 'item') + (own.length > 0 ? `, with ${hide(own.map(textOf).join(', '))}` : '');
+      countWithNoun(all.length, 'item') + (own.length > 0 ? `, with ${hide(own.map(textOf).join(', '))}` : '');
     if (extra.length + missing.length > 0) return [[path, items(got, extra), items(wanted, missing)]];
   }
   return path === '' ? [] : [[path, hide(textOf(got)), hide(textOf(wanted))]];
@@ -146,13 +148,13 @@ function jsonParts(got: unknown, wanted: unknown, path: string, hide: Comparison
 export function differingParts(got: string, wanted: string): readonly [string, string] {
   const shortest = Math.min(got.length, wanted.length);
   let [head, tail] = [0, 0];
-  if (Math.max(got.length, wanted.length) > longestValue) {
+  if (Math.max(got.length, wanted.length) > maxValueLength) {
     while (head < shortest && got[head] === wanted[head]) head++;
     while (head + tail < shortest && got.at(-1 - tail) === wanted.at(-1 - tail)) tail++;
   }
   const part = (text: string) => {
-    const from = Math.max(0, head - context);
-    const to = Math.min(text.length - Math.max(0, tail - context), from + longestValue + context);
+    const from = Math.max(0, head - contextChars);
+    const to = Math.min(text.length - Math.max(0, tail - contextChars), from + maxValueLength + contextChars);
     return `${from > 0 ? '…' : ''}${text.slice(from, to)}${to < text.length ? '…' : ''}`;
   };
   return [part(got), part(wanted)];

@@ -3,7 +3,7 @@ import { effectKindOf } from '../../history/effects';
 import type { Step } from '../../history/race';
 
 /** A commit, a write outside a transaction, a mail or a call of a provider. */
-export interface Durable {
+export interface DurableStep {
   readonly step: Step;
   /** The writes that the step makes permanent: a transaction's row-changing statements, or the step itself. */
   readonly writes: readonly Step[];
@@ -11,9 +11,9 @@ export interface Durable {
   readonly isBeforeCommit: boolean;
 }
 
-export function durableSteps(steps: readonly Step[]): readonly Durable[] {
+export function durableSteps(steps: readonly Step[]): readonly DurableStep[] {
   const open = new Map<string, readonly Step[]>();
-  return steps.flatMap((step): Durable[] => {
+  return steps.flatMap((step): DurableStep[] => {
     if (step.store === 'mail' || step.store === 'provider')
       return step.effect === 'write' ? [{ step, writes: [step], isBeforeCommit: open.size > 0 }] : [];
     if (step.transaction === undefined) return step.changed ? [{ step, writes: [step], isBeforeCommit: false }] : [];
@@ -27,14 +27,14 @@ export function durableSteps(steps: readonly Step[]): readonly Durable[] {
 }
 
 /** Whether the step involves `table`, by reading or writing. `table` is a key of `Run.rows`, so it may have a database prefix. */
-export function writesTo({ store, target, changed = [], tables = [] }: Step, table: string): boolean {
+export function involvesTable({ store, target, changed = [], tables = [] }: Step, table: string): boolean {
   if (store !== 'sql') return target === table;
   const names = changed.length > 0 ? changed : tables;
   if (effectKindOf(table) === 'job') return names.some((name) => name.endsWith('oban_jobs'));
   return names.includes(table.slice(table.indexOf(':') + 1));
 }
 
-const mostPoints = 20;
+const maxCrashPoints = 20;
 
 export interface CrashPoints {
   /** The numbers of steps after which to kill the call. */
@@ -59,6 +59,6 @@ export function crashPoints(steps: readonly Step[]): CrashPoints {
     const rounds = all.filter(({ site }) => site === point.site);
     return !isLocked(point.after) && (rounds.indexOf(point) < 2 || rounds.at(-1) === point);
   });
-  const points = chosen.slice(0, mostPoints).map(({ after }) => after);
+  const points = chosen.slice(0, maxCrashPoints).map(({ after }) => after);
   return { points, omitted: all.length - points.length };
 }

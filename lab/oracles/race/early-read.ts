@@ -2,12 +2,12 @@
 import type { History, Run, Step } from '../../history/race';
 import { changesOf } from './changes';
 import { differences, differingParts } from './differences';
-import { writesTo } from './durable';
+import { involvesTable } from './durable';
 import { outcomesOf } from './outcome';
-import { createHider } from './secrets';
+import { createSecretMasker } from './secrets';
 import { isRead } from './weigh';
 
-export interface Reload {
+export interface CrossProcessRead {
   readonly table: string;
   readonly commit: Step;
   /** The reader's last read of the table. */
@@ -17,7 +17,7 @@ export interface Reload {
 }
 
 /** For each committed table, the last read of it by each other process of the same call. */
-function reloadsIn(steps: readonly Step[]): readonly Reload[] {
+function crossProcessReadsIn(steps: readonly Step[]): readonly CrossProcessRead[] {
   return steps.flatMap((commit, index) => {
     if (commit.label !== 'COMMIT') return [];
     const own = steps.slice(0, index).filter(({ actor, transaction }) => actor === commit.actor && transaction === commit.transaction);
@@ -25,7 +25,7 @@ function reloadsIn(steps: readonly Step[]): readonly Reload[] {
     const writes = inside.filter(({ store, effect }) => store === 'sql' && effect === 'write');
     const helpers = steps.filter(({ side, actor, process }) => side === commit.side && actor !== commit.actor && process !== null);
     return [...new Set(writes.flatMap(({ changed, tables }) => changed ?? tables ?? []))].flatMap((table) => {
-      const write = writes.find((step) => writesTo(step, table));
+      const write = writes.find((step) => involvesTable(step, table));
       const lastReads = new Map(helpers.filter(isRead(table)).map((read) => [read.actor, read]));
       return write ? [...lastReads.values()].map((read) => ({ table, commit, read, write })) : [];
     });
@@ -34,29 +34,31 @@ function reloadsIn(steps: readonly Step[]): readonly Reload[] {
 
 /** Whether another process of the call read a table after a commit, and one could have been scheduled before that commit. */
 export function mayReadEarly(steps: readonly Step[]): boolean {
-  return reloadsIn(steps).some(
+  return crossProcessReadsIn(steps).some(
     ({ commit, read }) =>
       steps.indexOf(read) > steps.indexOf(commit) && commit.alternatives.some((actor) => actor.startsWith(`${commit.side}/`)),
   );
 }
 
 /** A read between a write and its commit that its process does not repeat. */
-export function earlyReadOf({ steps }: Run): Reload | undefined {
-  return reloadsIn(steps).find(({ write, read, commit }) => steps.slice(steps.indexOf(write), steps.indexOf(commit)).includes(read));
+export function earlyReadOf({ steps }: Run): CrossProcessRead | undefined {
+  return crossProcessReadsIn(steps).find(({ write, read, commit }) =>
+    steps.slice(steps.indexOf(write), steps.indexOf(commit)).includes(read),
+  );
 }
 
 /** Sorts the words of a term, so that an event log that merely has a different order is not reported as stale. */
-const contentOf = (text: string): string => (text.match(/[^\s,()[\]{}]+/g) ?? []).sort().join(' ');
+const sortedWords = (text: string): string => (text.match(/[^\s,()[\]{}]+/g) ?? []).sort().join(' ');
 
 /** How the memory and the rows after `run` differ from those of the runs in `history`, in which the commit came first. */
 export function staleValuesOf(history: History, run: Run): readonly string[] {
   const outcomes = outcomesOf(history);
   const [actual, [expected]] = [outcomes.of(run), history.runs.map(outcomes.of)];
   if (!expected || !outcomes.isStable) return [];
-  const hide = createHider([run, ...history.runs]);
+  const hide = createSecretMasker([run, ...history.runs]);
   const inMemory = actual.observed.flatMap((kept, node) => {
     const fresh = expected.observed[node] ?? '';
-    if (contentOf(kept) === contentOf(fresh)) return [];
+    if (sortedWords(kept) === sortedWords(fresh)) return [];
     const [got, wanted] = differingParts(hide(kept), hide(fresh));
     return [`in memory: ${got}; if the commit comes first: ${wanted}`];
   });

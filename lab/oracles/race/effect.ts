@@ -1,10 +1,10 @@
 /** Describes in words the most harmful difference between a run's state and those of the serial orders. */
 import { type Change, type CountChange, isValueChange, referencedTable, type ValueChange } from './changes';
 import { type Comparison, observedText, shownValue } from './differences';
-import { weights } from './harm';
+import { harmWeights } from './harm';
 import type { Outcome, Row, Tables } from './outcome';
 import { outsideEffect } from './outside';
-import { hidden } from './secrets';
+import { secretPlaceholder } from './secrets';
 
 export interface Evidence {
   /** One comparison per serial order, closest first. Each lists its worst change first. */
@@ -16,14 +16,14 @@ export interface Evidence {
   readonly weight: number;
 }
 
-const longestValue = 30;
+const maxValueLength = 30;
 
 /** A clause, such as "two `orders` rows where any serial order creates one". */
 export function effectOf(evidence: Evidence): string {
   const [{ actual, expected, changes }] = evidence.comparisons;
   const [worst] = changes;
   const observesOther = observedText(actual) !== observedText(expected);
-  if (!worst || (observesOther && evidence.weight < weights.value)) return observedEffect(evidence);
+  if (!worst || (observesOther && evidence.weight < harmWeights.value)) return observedEffect(evidence);
   const isSame = (other: Change) => other.table === worst.table && other.column === worst.column && other.wanted === worst.wanted;
   const serial = evidence.comparisons.every((comparison) => comparison.changes.some(isSame)) ? 'any serial order' : 'a serial order';
   const outside = outsideEffect(worst, actual.before[worst.table]?.length ?? 0, serial, numeral);
@@ -33,18 +33,19 @@ export function effectOf(evidence: Evidence): string {
 
 const numerals = ['none', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 const numeral = (count: number): string => numerals[count] ?? `${count}`;
-const rowsOf = (count: number, table: string): string => `${count === 0 ? 'no' : numeral(count)} \`${table}\` row${count > 1 ? 's' : ''}`;
-const isReadable = (text: string): boolean => text.length <= longestValue && !text.includes(hidden) && !/[\n<`]/.test(text);
+const rowCountText = (count: number, table: string): string =>
+  `${count === 0 ? 'no' : numeral(count)} \`${table}\` row${count > 1 ? 's' : ''}`;
+const isReadable = (text: string): boolean => text.length <= maxValueLength && !text.includes(secretPlaceholder) && !/[\n<`]/.test(text);
 
 function countEffect({ table, got, wanted }: CountChange, before: Tables, serial: string): string {
   const earlier = before[table]?.length ?? 0;
   if (Math.min(got, wanted) < earlier)
-    return `${rowsOf(got, table)} ${got > 1 ? 'are' : 'is'} left where ${serial} leaves ${numeral(wanted)}`;
-  return `${rowsOf(got - earlier, table)} where ${serial} creates ${numeral(wanted - earlier)}`;
+    return `${rowCountText(got, table)} ${got > 1 ? 'are' : 'is'} left where ${serial} leaves ${numeral(wanted)}`;
+  return `${rowCountText(got - earlier, table)} where ${serial} creates ${numeral(wanted - earlier)}`;
 }
 
 /** Whether this is a lost update: each call alone changes the value, and the result equals that of just one of them. */
-function isLost(got: string, [none, a, b]: readonly (string | undefined)[]): boolean {
+function isLostUpdate(got: string, [none, a, b]: readonly (string | undefined)[]): boolean {
   return none !== undefined && a !== none && b !== none && (got === a || got === b);
 }
 
@@ -67,8 +68,8 @@ function valueEffect(change: ValueChange, { comparisons: [{ actual, expected, hi
     (tables[table] ?? []).filter((other) => other[column] === change.got && valueIn(before, other) !== change.got).length;
   const [holders, usual] = [givenIt(actual), givenIt(expected)];
   if (holders > 1 && holders > usual && usual > 0 && change.got !== 'NULL')
-    return `${rowsOf(holders, table)} get ${areReadable ? `\`${column}\` ${got}` : `the same \`${column}\``} where ${serial} gives it to ${numeral(usual)}`;
-  if (isLost(change.got, [earlier, valueIn(alone.a?.tables, row), valueIn(alone.b?.tables, row)]))
+    return `${rowCountText(holders, table)} get ${areReadable ? `\`${column}\` ${got}` : `the same \`${column}\``} where ${serial} gives it to ${numeral(usual)}`;
+  if (isLostUpdate(change.got, [earlier, valueIn(alone.a?.tables, row), valueIn(alone.b?.tables, row)]))
     return `one of two updates of ${name} is lost${areReadable ? ` (${got} instead of ${wanted})` : ''}`;
   if (!areReadable) return `${name} has another value than in ${serial}`;
   const from = earlier === undefined || earlier === change.got ? undefined : shown(earlier);
@@ -80,7 +81,7 @@ function observedEffect({ comparisons, alone }: Evidence): string {
   const [got, wanted] = [hide(observedText(actual)), hide(observedText(expected))];
   const areReadable = isReadable(got) && isReadable(wanted);
   const singly = [alone[''], alone.a, alone.b].map((outcome) => outcome && observedText(outcome));
-  if (isLost(observedText(actual), singly))
+  if (isLostUpdate(observedText(actual), singly))
     return `one of two updates is lost${areReadable ? ` (\`observe\` returns ${got} instead of ${wanted})` : ''}`;
   if (!areReadable) return 'no serial order leaves what `observe` returns';
   const isAny = comparisons.every((other) => observedText(other.expected) === observedText(expected));

@@ -2,7 +2,7 @@
 import type { History, Run } from '../../history/race';
 
 /** A failure's harm is the sum of the weights that apply. They are powers of two, so each outweighs all smaller ones combined. */
-export const weights = {
+export const harmWeights = {
   answers: 1,
   raises: 2,
   cosmetic: 4,
@@ -21,39 +21,42 @@ export const weights = {
 } as const;
 
 /** Whether a failure is so minor that the search continues with longer schedules. */
-export const isHarmless = (harm: number): boolean => harm < weights.hangs;
+export const isHarmless = (harm: number): boolean => harm < harmWeights.hangs;
 
-export const hasWrongAmount = (harm: number): boolean => (harm & (weights.newNumber | weights.amount | weights.lostAmount)) !== 0;
+export const hasWrongAmount = (harm: number): boolean =>
+  (harm & (harmWeights.newNumber | harmWeights.amount | harmWeights.lostAmount)) !== 0;
 
 /** `ofRows` are the weights of the differences in the rows. */
 export function harmOf(
-  kind: 'state' | keyof typeof weights,
+  kind: 'state' | keyof typeof harmWeights,
   ofRows: readonly number[],
   observesOther: boolean,
   bothSucceed: boolean,
 ): number {
-  const shown = kind === 'state' ? [...ofRows, ...(observesOther ? [weights.value] : [])] : [weights[kind]];
-  return shown.reduce((sum, weight) => sum | weight, bothSucceed ? weights.bothSucceed : 0);
+  const shown = kind === 'state' ? [...ofRows, ...(observesOther ? [harmWeights.value] : [])] : [harmWeights[kind]];
+  return shown.reduce((sum, weight) => sum | weight, bothSucceed ? harmWeights.bothSucceed : 0);
 }
 
-const orderingColumn =
+const orderingColumnPattern =
   /^(?:(?:\w+_)?(?:position|ordering|sort_order)|pos|order|rank|ordinal|index|sort(?:_(?:index|key|rank))?|order_index|(?:display|list|row|menu)_(?:order|index))$/;
 /** Matches names for which a position must be unique to one row, rather than just a display order. */
-const allotted = /seat|slot|queue|wait|ledger|journal|stream|booking|reservation/;
+const uniquePositionPattern = /seat|slot|queue|wait|ledger|journal|stream|booking|reservation/;
 
 /** Whether a column only says in which order rows are listed. */
 export function isOrdering(table: string, column: string): boolean {
-  return orderingColumn.test(column) && !allotted.test(`${table} ${column}`) && !/(?:invoice|receipt|event)s?$/.test(table);
+  return (
+    orderingColumnPattern.test(column) && !uniquePositionPattern.test(`${table} ${column}`) && !/(?:invoice|receipt|event)s?$/.test(table)
+  );
 }
 
-export interface Tie {
+export interface OrderingTie {
   readonly table: string;
   readonly column: string;
   readonly value: string;
 }
 
 /** The integer ordering columns in which more rows share a value than in any serial order. */
-export function tiesOf({ runs, ignore }: History, run: Run): readonly Tie[] {
+export function tiesOf({ runs, ignore }: History, run: Run): readonly OrderingTie[] {
   const serial = runs.filter(({ nodes, order }) => nodes === run.nodes && order?.length === 2);
   return Object.entries(run.rows).flatMap(([table, list]) => {
     // Skip tables with a wrong row count: a duplicate row repeats its position along with everything else.

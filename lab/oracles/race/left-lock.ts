@@ -1,8 +1,8 @@
 /** Judges a session lock that a run left on a pooled connection. */
-import type { LeftLock, Run, Side } from '../../history/race';
+import type { LeakedLock, Run, Side } from '../../history/race';
 import { sides } from './outcome';
 
-export interface LockLeak extends LeftLock {
+export interface LockLeak extends LeakedLock {
   /** The call that waits for the lock. */
   readonly waiter: Side | undefined;
 }

@@ -2,14 +2,14 @@
 import type { History } from '../../history/race';
 import { changesOf } from './changes';
 import { differences } from './differences';
-import { weights } from './harm';
+import { harmWeights } from './harm';
 import { outcomesOf, sameKinds, sides } from './outcome';
-import { createHider } from './secrets';
-import type { Failed, Verdict } from './verdict';
+import { createSecretMasker } from './secrets';
+import type { FailedVerdict, Verdict } from './verdict';
 
 export function nodesAgree(history: History): Verdict {
   const outcomes = outcomesOf(history);
-  const failures: Failed[] = [];
+  const failures: FailedVerdict[] = [];
   for (const order of ['ab', 'ba'] as const) {
     const [one, two] = [1, 2].map((nodes) => history.runs.find((run) => run.nodes === nodes && run.order === order));
     if (!one || !two) return { status: 'unknown', reason: 'the serial orders have not run on one node and on two' };
@@ -18,8 +18,8 @@ export function nodesAgree(history: History): Verdict {
     const raises = sides.some((side) => 'raised' in (two.answers[side] ?? {}) && actual.kinds[side] !== expected.kinds[side]);
     const kind = actual.state !== expected.state ? 'state' : raises ? 'raises' : 'answers';
     const changes = changesOf(actual.tables, expected.tables, history.keys);
-    const lines = differences({ actual, expected, changes, hide: createHider([one, two]) }, 'on one node');
-    failures.push({ status: 'fail', kind, run: two, differences: lines, harm: weights.value, written: [] });
+    const lines = differences({ actual, expected, changes, hide: createSecretMasker([one, two]) }, 'on one node');
+    failures.push({ status: 'fail', kind, run: two, differences: lines, harm: harmWeights.value, written: [] });
   }
   const worst = failures.find(({ kind }) => kind === 'state') ?? failures[0];
   if (!worst) return { status: 'pass', because: 'equal' };

@@ -30,11 +30,11 @@ export interface Outcomes {
 
 export const sides: readonly Side[] = ['a', 'b'];
 
-const known = new WeakMap<History, Outcomes>();
+const outcomesCache = new WeakMap<History, Outcomes>();
 
 export function outcomesOf(history: History): Outcomes {
-  const outcomes = known.get(history) ?? createOutcomes(history);
-  known.set(history, outcomes);
+  const outcomes = outcomesCache.get(history) ?? createOutcomes(history);
+  outcomesCache.set(history, outcomes);
   return outcomes;
 }
 
@@ -61,7 +61,7 @@ const stepsOf = (run: Run): string => run.steps.map(({ side, label }) => `${side
 function differingPaths(history: History, x: Run, y: Run): readonly string[] {
   const [first, second] = [x, y].map((run) => {
     const leaves = new Map<string, string[]>();
-    const collect: Leaf = (path, text) => {
+    const collect: LeafMapper = (path, text) => {
       leaves
         .set(path, leaves.get(path) ?? [])
         .get(path)
@@ -78,13 +78,13 @@ function differingPaths(history: History, x: Run, y: Run): readonly string[] {
 }
 
 /** Called for each number and string with its path, and returns the replacement text. Not called for atoms. */
-type Leaf = (path: string, text: string) => string;
+type LeafMapper = (path: string, text: string) => string;
 
-function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): Outcome {
+function outcomeOf(history: History, run: Run, leaf: LeafMapper, namesRows: boolean): Outcome {
   const [before, rows] = [withoutIgnored(run.before, history), withoutIgnored(run.rows, history)];
   const ids = new Map<string, string>();
   const mask = createMask(history, ids, [run.before, run.rows]);
-  const scalar: Leaf = (path, text) => leaf(path, mask(text));
+  const scalar: LeafMapper = (path, text) => leaf(path, mask(text));
   const rowOf = (table: string, row: Rows[string][number]): Row =>
     Object.fromEntries(
       Object.entries(row).map(([column, value]) => [column, value === null ? 'NULL' : scalar(`${table}.${column}`, value)]),
@@ -110,7 +110,7 @@ function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): 
   const tables = tablesOf(rows);
   const observed = run.observed.map((answer) => answerText(answer, 'observe', scalar));
   const lines = Object.entries(tables).flatMap(([table, list]) => list.map((row) => table + rowText(row)));
-  const bySide = (text: (answer: Answer | undefined, path: string, scalar: Leaf) => string) => ({
+  const bySide = (text: (answer: Answer | undefined, path: string, scalar: LeafMapper) => string) => ({
     a: text(run.answers.a, 'a', scalar),
     b: text(run.answers.b, 'b', scalar),
   });
@@ -143,39 +143,40 @@ export function withoutIgnored(rows: Rows, { ignore }: History): Rows {
 }
 
 const uuid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/;
-const time = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d(?::\d\d)?)?/;
-const varying = new RegExp(`${uuid.source}|${time.source}|#(?:PID|Reference)<[\\d.]{1,60}>|\\b\\d{9,19}\\b`, 'g');
+const timestampPattern = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d(?::\d\d)?)?/;
+const varyingValuePattern = new RegExp(`${uuid.source}|${timestampPattern.source}|#(?:PID|Reference)<[\\d.]{1,60}>|\\b\\d{9,19}\\b`, 'g');
 
-const isSerial = (text: string): boolean => Number(text) >= idRange.first && Number(text) < idRange.end;
-export const isId = (text: string): boolean => isSerial(text) || (text.length === 36 && uuid.test(text));
+const isSequenceId = (text: string): boolean => Number(text) >= idRange.first && Number(text) < idRange.end;
+export const isId = (text: string): boolean => isSequenceId(text) || (text.length === 36 && uuid.test(text));
 const sequenceOf = (text: string): number => Math.floor(Number(text) / idRange.size);
-const day = 86_400_000;
+const dayMs = 86_400_000;
 
 /** Replaces ids, times, pids and node names in a text. */
 function createMask({ startedAt, nodeNames, keys }: History, ids: ReadonlyMap<string, string>, all: readonly Rows[]) {
   const sequences = new Set(
     all
       .flatMap((rows) => Object.entries(rows).flatMap(([table, list]) => list.map((row) => row[keys[table] ?? ''] ?? '')))
-      .filter(isSerial)
+      .filter(isSequenceId)
       .map(sequenceOf),
   );
   const isTimestamp = (value: number) =>
-    [1000, 1, 1e-3, 1e-6].some((toMs) => value * toMs > startedAt - day && value * toMs < startedAt + 400 * day);
+    [1000, 1, 1e-3, 1e-6].some((toMs) => value * toMs > startedAt - dayMs && value * toMs < startedAt + 400 * dayMs);
   const replace = (match: string): string => {
     if (match.startsWith('#')) return '<pid>';
     if (!/^\d+$/.test(match)) return ids.get(match) ?? (uuid.test(match) ? '<id>' : '<time>');
     return ids.get(match) ?? (sequences.has(sequenceOf(match)) ? '<id>' : isTimestamp(Number(match)) ? '<time>' : match);
   };
-  return (text: string): string => nodeNames.reduce((rest, name) => rest.replaceAll(name, '<node>'), text).replace(varying, replace);
+  return (text: string): string =>
+    nodeNames.reduce((rest, name) => rest.replaceAll(name, '<node>'), text).replace(varyingValuePattern, replace);
 }
 
-function answerText(answer: Answer | undefined, path: string, scalar: Leaf): string {
+function answerText(answer: Answer | undefined, path: string, scalar: LeafMapper): string {
   if (answer === undefined) return '';
   if ('value' in answer) return termText(answer.value, path, scalar);
   return 'raised' in answer ? `** (${answer.raised})` : 'no answer';
 }
 
-function termText(term: Term, path: string, scalar: Leaf): string {
+function termText(term: Term, path: string, scalar: LeafMapper): string {
   if (typeof term === 'number') return scalar(path, String(term));
   if (typeof term === 'string') return JSON.stringify(scalar(path, term));
   if (isList(term)) return `[${term.map((item) => termText(item, path, scalar)).join(', ')}]`;
@@ -204,7 +205,7 @@ function fieldOf(key: Term): string | undefined {
 const isList = (term: Term): term is readonly Term[] => Array.isArray(term);
 const atomOf = (term: Term | undefined): string | undefined => (typeof term === 'object' && 'atom' in term ? term.atom : undefined);
 
-function kindOf(answer: Answer | undefined, path: string, scalar: Leaf): string {
+function kindOf(answer: Answer | undefined, path: string, scalar: LeafMapper): string {
   if (answer === undefined || !('value' in answer)) return answerText(answer, path, scalar);
   return tagOf(answer.value) ?? termText(answer.value, path, scalar);
 }

@@ -1,15 +1,15 @@
 /** Describes differences in external effects: mail, jobs and provider calls. */
 import { effectKindOf, effectNoun } from '../../history/effects';
-import { type Change, isValueChange, surplus } from './changes';
+import { type Change, isValueChange, multisetDifference } from './changes';
 import type { Outcome } from './outcome';
-import { hidden } from './secrets';
+import { secretPlaceholder } from './secrets';
 
 export const isOnlyMail = (changes: readonly Change[]): boolean =>
   changes.length > 0 && changes.every(({ table }) => effectKindOf(table) === 'mail');
 
 /** Masks words that look like keys or codes, since mail and call arguments have no column names to identify secrets by. */
 export const withoutCodes = (text: string): string =>
-  text.replace(/[\w+/=-]{4,}/g, (word) => (word.length >= 20 || (/\d/.test(word) && !/^-?\d{1,5}$/.test(word)) ? hidden : word));
+  text.replace(/[\w+/=-]{4,}/g, (word) => (word.length >= 20 || (/\d/.test(word) && !/^-?\d{1,5}$/.test(word)) ? secretPlaceholder : word));
 
 /** Returns the label of an effect table in a difference line, e.g. `mails ("Welcome" to ann@example.com)`. */
 export function subjectOf(
@@ -20,9 +20,10 @@ export function subjectOf(
   const noun = effectNoun(table, 2).replaceAll('`', '');
   if (isValueChange(change)) return `${noun}, ${change.column}`;
   const [got = [], wanted = []] = [actual.tables[table], expected.tables[table]];
-  const [mail] = got.length > wanted.length ? surplus(got, wanted, JSON.stringify) : surplus(wanted, got, JSON.stringify);
+  const [mail] =
+    got.length > wanted.length ? multisetDifference(got, wanted, JSON.stringify) : multisetDifference(wanted, got, JSON.stringify);
   if (effectKindOf(table) !== 'mail' || !mail) return noun;
-  return `${noun} (${withoutCodes(hide(mail.subject ?? '').replace(/\d{4,}/g, hidden))} to ${hide(mail.to ?? '')})`;
+  return `${noun} (${withoutCodes(hide(mail.subject ?? '').replace(/\d{4,}/g, secretPlaceholder))} to ${hide(mail.to ?? '')})`;
 }
 
 /** "two mails where any serial order sends one". `numeral` writes a count; `earlier` is the number of rows before the calls. */

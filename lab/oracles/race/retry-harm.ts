@@ -2,32 +2,32 @@
 import { effectKindOf } from '../../history/effects';
 import { isValueChange } from './changes';
 import { isOrdering } from './harm';
-import type { Damage, Damaged } from './retry';
+import type { Damage, RetryFailure } from './retry';
 
-export type Gravity = 'error' | 'warning' | 'info';
+export type RetrySeverity = 'error' | 'warning' | 'info';
 
 export interface Harm {
   readonly damage: Damage;
-  readonly severity: Gravity;
+  readonly severity: RetrySeverity;
   /** Ranks crash points: the highest weight is reported, and the earliest on a tie. */
   readonly weight: number;
   /** The column of a lease, or the table of pending work, through which the work may still be finished. */
   readonly resumedBy?: string;
 }
 
-const ranks: Readonly<Record<Gravity, number>> = { info: 1, warning: 2, error: 3 };
+const ranks: Readonly<Record<RetrySeverity, number>> = { info: 1, warning: 2, error: 3 };
 
 /** Matches log-like tables, where an extra or missing row does little harm. */
-const diary =
+const logTablePattern =
   /(?:^|[._:])(?:(?:logs?|audits?)(?:_|$)|(?:versions|activities|attempts|history|histories|metrics|snapshots|(?:job|sync|task)_runs)$)/;
 /** Matches token and session tables. A missing row is harmless: it was never handed out, and signing in again creates another. */
-const signIns = /^(?:\w+\.)?(?:(?:user|account)s?_)?(?:tokens|sessions)$/;
-const exists = /^\{:error, (?:%Ecto\.Changeset\{|%Ash\.Error\.Invalid\{errors: \["\w+: has already been taken)/;
-const lease = /^(?:locked_at|leased_at|(?:lock|locked|lease|leased|claim|claimed)_(?:until|expires_at))$/;
+const sessionTablePattern = /^(?:\w+\.)?(?:(?:user|account)s?_)?(?:tokens|sessions)$/;
+const alreadyExistsPattern = /^\{:error, (?:%Ecto\.Changeset\{|%Ash\.Error\.Invalid\{errors: \["\w+: has already been taken)/;
+const leaseColumnPattern = /^(?:locked_at|leased_at|(?:lock|locked|lease|leased|claim|claimed)_(?:until|expires_at))$/;
 
 /** Rates each damage of a run, and returns the worst. */
-export function harmOfRetry(damaged: Damaged): Harm {
-  const resumedBy = resumer(damaged);
+export function harmOfRetry(damaged: RetryFailure): Harm {
+  const resumedBy = findResumeMechanism(damaged);
   const harms = damaged.damages.map((damage): Harm => {
     const isResumed = resumedBy !== undefined && damage.fault === 'half-done';
     const severity = isResumed ? 'info' : severityOf(damage, damaged);
@@ -41,30 +41,30 @@ export function harmOfRetry(damaged: Damaged): Harm {
   return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
 }
 
-function severityOf({ fault, table, changes }: Damage, { run, actual }: Damaged): Gravity {
+function severityOf({ fault, table, changes }: Damage, { run, actual }: RetryFailure): RetrySeverity {
   if (table === undefined) return 'warning';
   const kind = effectKindOf(table);
-  const isSignInLost = signIns.test(table) && changes.every((change) => !isValueChange(change) && change.got < change.wanted);
+  const isSignInLost = sessionTablePattern.test(table) && changes.every((change) => !isValueChange(change) && change.got < change.wanted);
   const isOnlyOrder = changes.every((change) => isValueChange(change) && isOrdering(table, change.column));
-  if (kind === undefined) return diary.test(table) || isOnlyOrder || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
+  if (kind === undefined) return logTablePattern.test(table) || isOnlyOrder || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
   if (kind !== 'mail') return 'warning';
   if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';
   // Only `info` if the retry returns "already exists": the user then knows, and can request the mail again.
-  return !run.jobs?.a && exists.test(actual.answers.b) ? 'info' : 'warning';
+  return !run.jobs?.a && alreadyExistsPattern.test(actual.answers.b) ? 'info' : 'warning';
 }
 
 /**
  * Returns the lease column or queue table through which the killed call's work may resume: a lease that will expire, or a job or outbox row
  * that a complete run would have removed.
  */
-function resumer({ actual, expected }: Damaged): string | undefined {
+function findResumeMechanism({ actual, expected }: RetryFailure): string | undefined {
   for (const [table, rows] of Object.entries(actual.tables)) {
     const [before = [], whole = []] = [expected.before[table], expected.tables[table]];
     const isQueue = effectKindOf(table) === 'job' || table.includes('outbox');
     if (isQueue && rows.length > Math.max(before.length, whole.length) && whole.length <= before.length) return table;
     const held = (list: typeof rows, column: string) => list.filter((row) => row[column] !== 'NULL').length;
     const column = Object.keys(rows[0] ?? {}).find(
-      (name) => lease.test(name) && held(rows, name) > Math.max(held(before, name), held(whole, name)),
+      (name) => leaseColumnPattern.test(name) && held(rows, name) > Math.max(held(before, name), held(whole, name)),
     );
     if (column) return `${table}.${column}`;
   }

@@ -5,8 +5,8 @@
  */
 import { effectKindOf } from '../../history/effects';
 import type { History, Rows, Run } from '../../history/race';
-import { type Change, changesOf, isNumber, isValueChange, referencedTable, surplus, type ValueChange } from './changes';
-import { durableSteps, writesTo } from './durable';
+import { type Change, changesOf, isNumber, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
+import { durableSteps, involvesTable } from './durable';
 import { isOrdering } from './harm';
 import { type Outcome, outcomesOf, type Row, rowText, type Tables, withoutIgnored } from './outcome';
 
@@ -22,7 +22,7 @@ export interface Damage {
   readonly total?: { readonly column: string; readonly got: number; readonly wanted: number };
 }
 
-export interface Damaged {
+export interface RetryFailure {
   readonly status: 'fail';
   readonly run: Run;
   readonly damages: readonly Damage[];
@@ -34,7 +34,9 @@ export interface Damaged {
 
 export type RetryVerdict =
   /** `unjudged` lists the tables that a second complete run changes again, so that no expected state exists for a retry. */
-  { readonly status: 'pass'; readonly unjudged: readonly string[] } | Damaged | { readonly status: 'unknown'; readonly reason: string };
+  | { readonly status: 'pass'; readonly unjudged: readonly string[] }
+  | RetryFailure
+  | { readonly status: 'unknown'; readonly reason: string };
 
 /** Judges `run`, in which call `a` was killed and retried. For a job, it may also be two complete runs (`ab`). */
 export function survivesRetry(history: History, run: Run): RetryVerdict {
@@ -44,7 +46,7 @@ export function survivesRetry(history: History, run: Run): RetryVerdict {
 
   // The retry draws different random values. Treating the runs of `b` as repeats of `a` gets those masked.
   const singles = [whole, ...again, ...others].map((one): Run => ({ ...one, order: 'a', steps: [], answers: {} }));
-  const ignore = [...history.ignore, ...countersOfTries(whole.rows)];
+  const ignore = [...history.ignore, ...attemptCounterColumns(whole.rows)];
   const { of } = outcomesOf({ ...history, ignore, runs: [...singles, ...doubles] });
   const [actual, expected] = [of(run), of(whole)];
   const agree = (runs: readonly Run[], table: string) => runs.every((one) => isSame(of(one).tables, expected.tables, table));
@@ -55,7 +57,7 @@ export function survivesRetry(history: History, run: Run): RetryVerdict {
   const damages =
     run.diedAfter === undefined
       ? repeatsWork(run, whole, { ...history, ignore }, expected)
-        ? unjudged.flatMap((table) => (agree(singles, table) ? repeatedIn(table, compared) : []))
+        ? unjudged.flatMap((table) => (agree(singles, table) ? repeatedWorkIn(table, compared) : []))
         : []
       : [
           ...settled.flatMap((table) => damageIn(table, compared, unjudged.length === 0)),
@@ -65,7 +67,7 @@ export function survivesRetry(history: History, run: Run): RetryVerdict {
   return damages.length > 0 ? { status: 'fail', run, damages, actual, whole, expected } : { status: 'pass', unjudged };
 }
 
-interface Compared {
+interface RetryComparison {
   readonly run: Run;
   readonly actual: Outcome;
   readonly expected: Outcome;
@@ -79,11 +81,11 @@ const countIn = (tables: Tables, table: string): number => tables[table]?.length
 /** Whether the table is equal in both. Effect tables compare only counts, since a mail or job may contain the time or attempt number. */
 function isSame(x: Tables, y: Tables, table: string): boolean {
   if (countIn(x, table) !== countIn(y, table)) return false;
-  return effectKindOf(table) !== undefined || surplus(x[table] ?? [], y[table] ?? [], rowText).length === 0;
+  return effectKindOf(table) !== undefined || multisetDifference(x[table] ?? [], y[table] ?? [], rowText).length === 0;
 }
 
 /** Returns the `table.column` names of attempt counters, which are expected to change on a retry. */
-function countersOfTries(rows: Rows): readonly string[] {
+function attemptCounterColumns(rows: Rows): readonly string[] {
   const isCounter = (column: string) =>
     /(?:^|_)(?:attempts?|retries|tries)$|^(?:lock_version|(?:attempts?|retry|run)_(?:count|number))$/.test(column);
   return Object.entries(rows).flatMap(([table, [row = {}]]) =>
@@ -91,13 +93,13 @@ function countersOfTries(rows: Rows): readonly string[] {
   );
 }
 
-function changesIn(table: string, { actual, expected, keys }: Compared): readonly Change[] {
+function changesIn(table: string, { actual, expected, keys }: RetryComparison): readonly Change[] {
   const changes = changesOf({ [table]: actual.tables[table] ?? [] }, { [table]: expected.tables[table] ?? [] }, keys);
   return effectKindOf(table) ? changes.filter((change) => !isValueChange(change)) : changes;
 }
 
 /** Whether a value or row count went past the result of one complete run, in the same direction. */
-function overshoots(change: Change, { expected, keys }: Compared): boolean {
+function overshoots(change: Change, { expected, keys }: RetryComparison): boolean {
   const goesOn = (from: number, to: number, end: number) => to !== from && Math.sign(end - to) === Math.sign(to - from);
   if (!isValueChange(change)) return goesOn(countIn(expected.before, change.table), change.wanted, change.got);
   const { got, wanted } = change;
@@ -125,12 +127,12 @@ function valueBefore({ table, column, row }: ValueChange, before: Tables, keys: 
  * Checks a table that a second complete run leaves unchanged. If that run changes other tables (not `isIdempotent`), a retry may
  * legitimately compute different values here.
  */
-function damageIn(table: string, compared: Compared, isIdempotent: boolean): readonly Damage[] {
+function damageIn(table: string, compared: RetryComparison, isIdempotent: boolean): readonly Damage[] {
   const { run, actual, expected } = compared;
   const changes = changesIn(table, compared);
   if (changes.length === 0) return [];
   const isWrittenBy = (side: string) =>
-    durableSteps(run.steps.filter((step) => step.side === side)).some(({ writes }) => writes.some((step) => writesTo(step, table)));
+    durableSteps(run.steps.filter((step) => step.side === side)).some(({ writes }) => writes.some((step) => involvesTable(step, table)));
   if (isWrittenBy('a') && isWrittenBy('b') && changes.some((change) => overshoots(change, compared)))
     return [{ fault: 'done-twice', table, changes }];
   // A table that only the retry writes is just recording the recovery.
@@ -141,7 +143,7 @@ function damageIn(table: string, compared: Compared, isIdempotent: boolean): rea
 }
 
 /** Reports a changed column total that complete runs preserve, as repeated transfers between accounts do. */
-function changedTotals(table: string, compared: Compared, doubles: readonly Outcome[]): readonly Damage[] {
+function changedTotals(table: string, compared: RetryComparison, doubles: readonly Outcome[]): readonly Damage[] {
   const { actual, expected } = compared;
   const changes = effectKindOf(table) ? [] : changesIn(table, compared);
   return [...new Set(changes.flatMap(({ column }) => column ?? []))].flatMap((column): Damage[] => {
@@ -154,7 +156,7 @@ function changedTotals(table: string, compared: Compared, doubles: readonly Outc
           .toFixed(6),
       );
     const [got, wanted] = [totalIn(actual.tables), totalIn(expected.tables)];
-    const isMoved = surplus(valuesIn(expected.tables), valuesIn(expected.before), String).length > 0;
+    const isMoved = multisetDifference(valuesIn(expected.tables), valuesIn(expected.before), String).length > 0;
     const isKept = totalIn(expected.before) === wanted && doubles.every(({ tables }) => totalIn(tables) === wanted);
     const isDamaged = isMoved && isKept && got !== wanted && !Number.isNaN(got) && !isOrdering(table, column);
     return isDamaged ? [{ fault: 'done-twice', table, changes, total: { column, got, wanted } }] : [];
@@ -162,7 +164,7 @@ function changedTotals(table: string, compared: Compared, doubles: readonly Outc
 }
 
 /** Compares `observe` only on the retry's node, since the other's in-memory state may have died with the call. */
-function observedDamage({ actual }: Compared, wholes: readonly Outcome[], isIdempotent: boolean): readonly Damage[] {
+function observedDamage({ actual }: RetryComparison, wholes: readonly Outcome[], isIdempotent: boolean): readonly Damage[] {
   const values = new Set(wholes.map(({ observed }) => observed.at(-1)));
   return isIdempotent && values.size === 1 && !values.has(actual.observed.at(-1)) ? [{ fault: 'half-done', changes: [] }] : [];
 }
@@ -171,27 +173,27 @@ function observedDamage({ actual }: Compared, wholes: readonly Outcome[], isIdem
 function repeatsWork(double: Run, whole: Run, history: History, { kinds }: Outcome): boolean {
   const touched = ({ before, rows }: Run) =>
     Object.entries(withoutIgnored(before, history)).flatMap(([table, list]) =>
-      surplus(list, withoutIgnored(rows, history)[table] ?? [], rowText),
+      multisetDifference(list, withoutIgnored(rows, history)[table] ?? [], rowText),
     );
   return !/^\{?:(?:error|snooze)\b/.test(kinds.a) && touched(double).length <= touched(whole).length;
 }
 
-function repeatedIn(table: string, compared: Compared): readonly Damage[] {
+function repeatedWorkIn(table: string, compared: RetryComparison): readonly Damage[] {
   const changes = changesIn(table, compared).filter((change) => overshoots(change, compared));
-  const isForOthers = changes.every((change) => !isValueChange(change)) && addsForOthers(table, compared);
+  const isForOthers = changes.every((change) => !isValueChange(change)) && addsRowsForOtherParents(table, compared);
   return changes.length > 0 && !isForOthers ? [{ fault: 'done-twice', table, changes }] : [];
 }
 
 /**
  * Whether the second run's new rows all have different parent rows than the first run's, as when a job works through an unmarked backlog.
  */
-function addsForOthers(table: string, { actual, expected, keys }: Compared): boolean {
+function addsRowsForOtherParents(table: string, { actual, expected, keys }: RetryComparison): boolean {
   const earlier = new Set(Object.entries(expected.before).flatMap(([name, list]) => list.flatMap((row) => row[keys[name] ?? ''] ?? [])));
   const ownersOf = (row: Row) =>
     Object.values(row)
       .filter((value) => referencedTable(value) && earlier.has(value))
       .join();
-  const added = (to: Tables, from: Tables) => surplus(to[table] ?? [], from[table] ?? [], rowText).map(ownersOf);
+  const added = (to: Tables, from: Tables) => multisetDifference(to[table] ?? [], from[table] ?? [], rowText).map(ownersOf);
   const first = new Set(added(expected.tables, expected.before));
   return added(actual.tables, expected.tables).every((owners) => !first.has(owners));
 }

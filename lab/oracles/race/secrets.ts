@@ -2,10 +2,10 @@
 import { mask } from '../../../core/text/mask';
 import type { Run } from '../../history/race';
 
-export const hidden = '***';
+export const secretPlaceholder = '***';
 
 /** Shorter secrets are not searched for, since they would match inside unrelated words. */
-const shortestSecret = 6;
+const minSecretLength = 6;
 
 const isSecretName = (name: string): boolean => mask(`${name}=x`) !== `${name}=x`;
 
@@ -16,7 +16,7 @@ export function isSecretColumn(table: string, column: string): boolean {
 }
 
 /** Whether the value could be a secret. Booleans, empty values and placeholders cannot. */
-export const isTelling = (value: string | null): value is string => value !== null && !/^(?:|NULL|true|false|<[\w .]+>)$/.test(value);
+export const mayBeSecret = (value: string | null): value is string => value !== null && !/^(?:|NULL|true|false|<[\w .]+>)$/.test(value);
 
 /** The values of secret columns. */
 export function secretsOf(runs: readonly Run[]): readonly string[] {
@@ -27,24 +27,24 @@ export function secretsOf(runs: readonly Run[]): readonly string[] {
         .filter((column) => isSecretColumn(table, column))
         .flatMap((column) => list.map((row) => row[column] ?? null)),
     );
-  return [...new Set(values.filter(isTelling))];
+  return [...new Set(values.filter(mayBeSecret))];
 }
 
 /**
  * Returns a function that applies `mask`, and also masks the values of secret columns wherever they appear, e.g. in a result or exception.
  */
-export function createHider(runs: readonly Run[]): (text: string) => string {
+export function createSecretMasker(runs: readonly Run[]): (text: string) => string {
   let secrets: readonly string[] | undefined;
   return (text) => {
     secrets ??= secretsOf(runs)
-      .filter(({ length }) => length >= shortestSecret)
+      .filter(({ length }) => length >= minSecretLength)
       .sort((x, y) => y.length - x.length);
-    return mask(secrets.reduce((rest, secret) => rest.replaceAll(secret, hidden), text));
+    return mask(secrets.reduce((rest, secret) => rest.replaceAll(secret, secretPlaceholder), text));
   };
 }
 
 export const holdsSecretOf = (runs: readonly Run[], text: string): boolean =>
-  secretsOf(runs).some((secret) => secret.length >= shortestSecret && text.includes(secret));
+  secretsOf(runs).some((secret) => secret.length >= minSecretLength && text.includes(secret));
 
 /** Masks Elixir source only if a string literal in it is a secret, so `token: token` is left alone. */
 export function maskSource(source: string): string {

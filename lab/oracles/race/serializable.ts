@@ -1,17 +1,17 @@
 /** The first oracle of `netsplit race`: the outcome of an interleaving equals that of some serial order. */
 import type { History, Run, Side } from '../../history/race';
-import { changesOf, writtenIn } from './changes';
+import { changesOf, rowChangesIn } from './changes';
 import { type Comparison, differences, observedText } from './differences';
 import { effectOf } from './effect';
-import { harmOf, weights } from './harm';
+import { harmOf, harmWeights } from './harm';
 import { type Outcome, outcomesOf, sameKinds, sides } from './outcome';
 import { isOnlyMail } from './outside';
-import { createHider } from './secrets';
-import { successesOf } from './successes';
+import { createSecretMasker } from './secrets';
+import { doubleSuccessOf } from './successes';
 import type { FailureKind, Verdict } from './verdict';
-import { createScale } from './weigh';
+import { createChangeWeigher } from './weigh';
 
-const other = { a: 'b', b: 'a' } as const;
+const otherSide = { a: 'b', b: 'a' } as const;
 
 export function serializable(history: History, run: Run): Verdict {
   const outcomes = outcomesOf(history);
@@ -38,8 +38,8 @@ export function serializable(history: History, run: Run): Verdict {
 
   const fail = (kind: FailureKind): Verdict => {
     if (!outcomes.isStable) return { status: 'unknown', reason: 'the same serial order gave different outcomes' };
-    const hide = createHider([run, ...history.runs]);
-    const weigh = createScale(history, run);
+    const hide = createSecretMasker([run, ...history.runs]);
+    const weigh = createChangeWeigher(history, run);
     const compared = (sameState.length > 0 ? sameState : serial).map((expected) => {
       const weighed = weigh(changesOf(actual.tables, expected.tables, history.keys));
       const changes = weighed.map(({ change }) => change);
@@ -69,14 +69,14 @@ export function serializable(history: History, run: Run): Verdict {
       ...(kind === 'state' && {
         effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys, weight: worst?.weight ?? 0 }),
       }),
-      ...(worst?.weight === weights.lostAmount && { lostIn: worst.change.table }),
+      ...(worst?.weight === harmWeights.lostAmount && { lostIn: worst.change.table }),
       ...(kind === 'state' && observesSame && harmful.length === 0 && worst?.excuse && { excuse: worst.excuse }),
-      written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => writtenIn(one, history)),
+      written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => rowChangesIn(one, history)),
       ...(kind === 'raises' &&
         sameState.length === 0 &&
         refusals.flat().length === 0 &&
         leavesTrace(serial, history) && { losesRequest: true }),
-      ...(bothSucceed && { bothSucceed: successesOf(history, run, [abRun, baRun], refusals.flat()) }),
+      ...(bothSucceed && { bothSucceed: doubleSuccessOf(history, run, [abRun, baRun], refusals.flat()) }),
     };
   };
   if (sides.some((side) => 'timeout' in (run.answers[side] ?? {}))) return fail('hangs');
@@ -89,7 +89,7 @@ export function serializable(history: History, run: Run): Verdict {
   // A call may give up, as with a unique constraint or an optimistic lock, if it leaves no trace.
   const needs = (['', 'a', 'b'] as const).filter((order) => !alone[order]);
   if (needs.length > 0) return { status: 'unknown', reason: 'the calls have not run alone', needs };
-  const winner = losers.length === 2 ? '' : other[loser];
+  const winner = losers.length === 2 ? '' : otherSide[loser];
   const leftNoTrace = alone[winner]?.state === actual.state && (winner === '' || actual.kinds[winner] === asFirst[winner]);
   if (!leftNoTrace && sameState.length === 0) return fail('state');
   if (sides.some(raises)) return fail('raises');

@@ -1,15 +1,15 @@
 /** Collects evidence about two calls that both succeed, although every serial order refuses one. */
 import type { History, Run, Term } from '../../history/race';
-import { type Change, changesOf, isNumber, isValueChange, referencedTable, type Touched, touchedIn } from './changes';
+import { type Change, changesOf, isNumber, isValueChange, type ModifiedRow, modifiedRowsIn, referencedTable } from './changes';
 import { isOrdering } from './harm';
 import { outcomesOf } from './outcome';
 import { isRead } from './weigh';
 
-export interface Successes {
+export interface DoubleSuccess {
   /** The answers of the refused calls. */
   readonly refusals: readonly string[];
   /** The rows that were there before, and that the calls changed or deleted. */
-  readonly touched: readonly Touched[];
+  readonly touched: readonly ModifiedRow[];
   /**
    * How the final state reveals which call came first: not at all (`unseen`), only in columns like `approved_by_id` (`credit`), also in
    * text written to empty columns (`remarks`), or in other data (`stored`).
@@ -22,15 +22,15 @@ export interface Successes {
 }
 
 /** Matches columns whose numbers are ids or categories, not amounts. The type cannot tell, since `Ecto.Enum` may be an integer. */
-export const enumeration = /(?:^|_)(?:id|at|status|state|stage|phase|role|kind|type|version|priority|visibility)$/;
+export const nonAmountColumnPattern = /(?:^|_)(?:id|at|status|state|stage|phase|role|kind|type|version|priority|visibility)$/;
 
-export function successesOf(history: History, run: Run, [ab, ba]: readonly [Run, Run], refusals: readonly string[]): Successes {
-  const touched = touchedIn(run, history);
+export function doubleSuccessOf(history: History, run: Run, [ab, ba]: readonly [Run, Run], refusals: readonly string[]): DoubleSuccess {
+  const touched = modifiedRowsIn(run, history);
   const refused = [ab, ba].flatMap(({ steps, order }) => steps.filter(({ side }) => side === order?.[1]));
   // A call that is refused without any read must have received the row as an argument.
   const isChecked = (table: string) => !refused.some(({ effect }) => effect === 'read') || refused.some(isRead(table));
-  const isAmount = ({ table, before, after }: Touched, column: string) =>
-    [before, after].every((row) => isNumber(row?.[column] ?? '')) && !enumeration.test(column) && !isOrdering(table, column);
+  const isAmount = ({ table, before, after }: ModifiedRow, column: string) =>
+    [before, after].every((row) => isNumber(row?.[column] ?? '')) && !nonAmountColumnPattern.test(column) && !isOrdering(table, column);
   const answers = Object.values(run.answers).flatMap((answer) => ('value' in answer ? [answer.value] : []));
   return {
     refusals,
@@ -41,7 +41,7 @@ export function successesOf(history: History, run: Run, [ab, ba]: readonly [Run,
   };
 }
 
-function winnerOf(history: History, ab: Run, ba: Run, touched: readonly Touched[]): Successes['winner'] {
+function winnerOf(history: History, ab: Run, ba: Run, touched: readonly ModifiedRow[]): DoubleSuccess['winner'] {
   const { of } = outcomesOf(history);
   if (of(ab).state === of(ba).state) return 'unseen';
   const changes = changesOf(of(ab).tables, of(ba).tables, history.keys);

@@ -1,13 +1,13 @@
 /** The result types of the race oracles. */
 import type { Run } from '../../history/race';
 import type { Change } from './changes';
-import type { Successes } from './successes';
-import type { Excuse } from './weigh';
+import type { DoubleSuccess } from './successes';
+import type { HarmlessReason } from './weigh';
 
 /** The way in which an outcome differs from every expected one. */
 export type FailureKind = 'state' | 'hangs' | 'raises' | 'answers';
 
-export interface Failed {
+export interface FailedVerdict {
   readonly status: 'fail';
   readonly kind: FailureKind;
   readonly run: Run;
@@ -20,7 +20,7 @@ export interface Failed {
   /** The affected table, if the worst difference is a lost update of an amount. */
   readonly lostIn?: string;
   /** Set if the state differs from a serial order's, but every difference is harmless. */
-  readonly excuse?: Excuse;
+  readonly excuse?: HarmlessReason;
   /** Set if the rows are correct and only the mail differs. */
   readonly isOnlyMail?: true;
   /** Set if only a mail's subject differs. */
@@ -30,11 +30,11 @@ export interface Failed {
   /** A call raises and its write is missing, although in any serial order both calls succeed and write. */
   readonly losesRequest?: true;
   /** Both calls answer as if they came first, although any serial order refuses the second. */
-  readonly bothSucceed?: Successes;
+  readonly bothSucceed?: DoubleSuccess;
 }
 
 export type Verdict =
   | { readonly status: 'pass'; readonly because: 'equal' | 'refused' | 'details' }
-  | Failed
+  | FailedVerdict
   /** `needs` lists the serial runs that are missing for a verdict. */
   | { readonly status: 'unknown'; readonly reason: string; readonly needs?: readonly NonNullable<Run['order']>[] };

@@ -1,9 +1,18 @@
 /** Assigns a harm weight to each difference from a serial order, based on the rows and SQL statements. */
 import { effectKindOf } from '../../history/effects';
 import type { History, Run, Side, Step } from '../../history/race';
-import { type Change, type CountChange, changesOf, isNumber, isValueChange, referencedTable, surplus, type ValueChange } from './changes';
-import { writesTo } from './durable';
-import { isOrdering, weights } from './harm';
+import {
+  type Change,
+  type CountChange,
+  changesOf,
+  isNumber,
+  isValueChange,
+  multisetDifference,
+  referencedTable,
+  type ValueChange,
+} from './changes';
+import { involvesTable } from './durable';
+import { harmWeights, isOrdering } from './harm';
 import { type Outcome, outcomesOf, type Row, rowText, sameKinds, sides, type Tables } from './outcome';
 
 /**
@@ -14,16 +23,16 @@ import { type Outcome, outcomesOf, type Row, rowText, sameKinds, sides, type Tab
  * - `unlinked`: a new row lacks an optional reference.
  * - `order`: the column only sorts the rows.
  */
-export type Excuse = 'toggle' | 'record' | 'merge' | 'unlinked' | 'order';
+export type HarmlessReason = 'toggle' | 'record' | 'merge' | 'unlinked' | 'order';
 
-export interface Weighed {
+export interface WeightedChange {
   readonly change: Change;
   readonly weight: number;
-  readonly excuse?: Excuse;
+  readonly excuse?: HarmlessReason;
 }
 
 /** The outcome of an interleaving, with the serial runs to compare it to. */
-interface Scene {
+interface WeighingContext {
   readonly actual: Outcome;
   readonly serial: readonly Outcome[];
   readonly serialRuns: readonly Run[];
@@ -33,48 +42,54 @@ interface Scene {
 }
 
 /** Returns a function that weighs the differences of `run` from one serial order, the worst first. */
-export function createScale(history: History, run: Run): (changes: readonly Change[]) => readonly Weighed[] {
+export function createChangeWeigher(history: History, run: Run): (changes: readonly Change[]) => readonly WeightedChange[] {
   const { of } = outcomesOf(history);
   const ofLength = (calls: number) => history.runs.filter(({ nodes, order }) => nodes === run.nodes && order?.length === calls);
   const serialRuns = ofLength(2);
-  const scene: Scene = { actual: of(run), serial: serialRuns.map(of), serialRuns, alone: ofLength(1).map(of), keys: history.keys };
+  const scene: WeighingContext = {
+    actual: of(run),
+    serial: serialRuns.map(of),
+    serialRuns,
+    alone: ofLength(1).map(of),
+    keys: history.keys,
+  };
   // Among lost amounts, rank the earliest read first: one that is never read is derived from another, and one read later may be.
-  const readAt = ({ change, weight }: Weighed) => {
-    const index = weight === weights.lostAmount ? run.steps.findIndex(isRead(change.table)) : -1;
+  const readAt = ({ change, weight }: WeightedChange) => {
+    const index = weight === harmWeights.lostAmount ? run.steps.findIndex(isRead(change.table)) : -1;
     return index < 0 ? run.steps.length : index;
   };
   return (changes) =>
     changes
-      .map((change): Weighed => {
-        const excuse = excuseFor(change, scene);
-        return excuse ? { change, weight: weights.cosmetic, excuse } : { change, weight: weightOf(change, scene) };
+      .map((change): WeightedChange => {
+        const excuse = harmlessReasonFor(change, scene);
+        return excuse ? { change, weight: harmWeights.cosmetic, excuse } : { change, weight: weightOf(change, scene) };
       })
-      .sort((x, y) => y.weight - x.weight || readAt(x) - readAt(y) || sizeOf(y.change, scene) - sizeOf(x.change, scene));
+      .sort((x, y) => y.weight - x.weight || readAt(x) - readAt(y) || tieBreakScore(y.change, scene) - tieBreakScore(x.change, scene));
 }
 
-function weightOf(change: Change, scene: Scene): number {
+function weightOf(change: Change, scene: WeighingContext): number {
   const effect = effectKindOf(change.table);
-  if (effect === 'mail') return weights.mail;
+  if (effect === 'mail') return harmWeights.mail;
   if (!isValueChange(change))
-    return effect === 'provider' ? weights.provider : isChecked(change.table, scene) ? weights.limit : weights.rows;
-  if (!isNumber(change.got) || !isNumber(change.wanted)) return weights.value;
+    return effect === 'provider' ? harmWeights.provider : isChecked(change.table, scene) ? harmWeights.limit : harmWeights.rows;
+  if (!isNumber(change.got) || !isNumber(change.wanted)) return harmWeights.value;
   const earlier = valueIn(scene.actual.before, change, scene);
-  if (earlier === undefined) return weights.newNumber;
+  if (earlier === undefined) return harmWeights.newNumber;
   const distance = (value: string) => Math.abs(Number(value) - (Number(earlier) || 0));
-  return distance(change.got) < distance(change.wanted) ? weights.lostAmount : weights.amount;
+  return distance(change.got) < distance(change.wanted) ? harmWeights.lostAmount : harmWeights.amount;
 }
 
 /** Breaks ties between equal weights: prefers the larger numeric error, and a parent table to its children. */
-function sizeOf(change: Change, scene: Scene): number {
+function tieBreakScore(change: Change, scene: WeighingContext): number {
   // A new row's placeholder is a hash of its content, so a changed reference to it only repeats another change.
   if (isValueChange(change) && referencedTable(change.got) && referencedTable(change.wanted)) return -1;
   if (isValueChange(change)) return Math.abs(Number(change.got) - Number(change.wanted)) + Math.abs(Number(change.wanted)) / 1e6 || 0;
   return Number(addedTo(change.table, scene.actual).some((row) => isReferredTo(change.table, row, scene)));
 }
 
-function excuseFor(change: Change, scene: Scene): Excuse | undefined {
+function harmlessReasonFor(change: Change, scene: WeighingContext): HarmlessReason | undefined {
   if (effectKindOf(change.table)) return undefined;
-  if (!isValueChange(change)) return isRecord(change, scene) ? 'record' : isBlindMerge(change.table, scene) ? 'merge' : undefined;
+  if (!isValueChange(change)) return isAuditEntry(change, scene) ? 'record' : isBlindMerge(change.table, scene) ? 'merge' : undefined;
   // A new row's placeholder is a hash of its content, so its key differs whenever another column does.
   if (change.column === scene.keys[change.table] && referencedTable(change.got) && referencedTable(change.wanted)) return 'merge';
   if (isOrdering(change.table, change.column)) return 'order';
@@ -84,26 +99,27 @@ function excuseFor(change: Change, scene: Scene): Excuse | undefined {
 }
 
 /** Undefined if the row is not in `tables`. */
-function valueIn(tables: Tables, { table, column, row }: ValueChange, { keys }: Scene): string | undefined {
+function valueIn(tables: Tables, { table, column, row }: ValueChange, { keys }: WeighingContext): string | undefined {
   const [key = '', list = []] = [keys[table], tables[table]];
   return (row[key] === undefined ? (list.length === 1 ? list[0] : undefined) : list.find((other) => other[key] === row[key]))?.[column];
 }
 
-const isNew = (change: ValueChange, scene: Scene): boolean => valueIn(scene.actual.before, change, scene) === undefined;
+const isNew = (change: ValueChange, scene: WeighingContext): boolean => valueIn(scene.actual.before, change, scene) === undefined;
 
-const addedTo = (table: string, { tables, before }: Outcome): readonly Row[] => surplus(tables[table] ?? [], before[table] ?? [], rowText);
+const addedTo = (table: string, { tables, before }: Outcome): readonly Row[] =>
+  multisetDifference(tables[table] ?? [], before[table] ?? [], rowText);
 
 const stepsOf = ({ steps }: Run, side: Side): readonly Step[] => steps.filter((step) => step.side === side);
-const secondOf = (run: Run): readonly Step[] => stepsOf(run, run.order === 'ab' ? 'b' : 'a');
-const isWrite = (table: string) => (step: Step) => step.effect === 'write' && writesTo(step, table);
-export const isRead = (table: string) => (step: Step) => (step.effect === 'read' || step.effect === 'lock') && writesTo(step, table);
+const secondCallSteps = (run: Run): readonly Step[] => stepsOf(run, run.order === 'ab' ? 'b' : 'a');
+const isWrite = (table: string) => (step: Step) => step.effect === 'write' && involvesTable(step, table);
+export const isRead = (table: string) => (step: Step) => (step.effect === 'read' || step.effect === 'lock') && involvesTable(step, table);
 
 /** Whether the second call of a serial order reads the table but does not write it, which suggests a limit or uniqueness check. */
-const isChecked = (table: string, { serialRuns }: Scene): boolean =>
-  serialRuns.map(secondOf).some((steps) => steps.some(isRead(table)) && !steps.some(isWrite(table)));
+const isChecked = (table: string, { serialRuns }: WeighingContext): boolean =>
+  serialRuns.map(secondCallSteps).some((steps) => steps.some(isRead(table)) && !steps.some(isWrite(table)));
 
 /** Whether each call has the same kind of result and the same writes, whether it runs first or second. */
-function isUnguarded({ serial, serialRuns }: Scene): boolean {
+function isOrderIndependent({ serial, serialRuns }: WeighingContext): boolean {
   const writesOf = (run: Run) =>
     sides
       .map((side) => [...new Set(stepsOf(run, side).flatMap(({ effect, label }) => (effect === 'write' ? label : [])))].sort())
@@ -114,7 +130,7 @@ function isUnguarded({ serial, serialRuns }: Scene): boolean {
 /** Whether the row has a number that looks like an amount. Single digits are excluded, being just as often levels or enums. */
 export const holdsAmount = (row: Row): boolean => Object.values(row).some((value) => isNumber(value) && value.length > 1);
 
-function isReferredTo(table: string, row: Row, { actual, keys }: Scene): boolean {
+function isReferredTo(table: string, row: Row, { actual, keys }: WeighingContext): boolean {
   const name = row[keys[table] ?? ''] ?? '';
   const refers = (other: Row, key: string | undefined) => Object.entries(other).some(([column, value]) => column !== key && value === name);
   return (
@@ -122,7 +138,7 @@ function isReferredTo(table: string, row: Row, { actual, keys }: Scene): boolean
   );
 }
 
-function isToggle(change: ValueChange, scene: Scene): boolean {
+function isToggle(change: ValueChange, scene: WeighingContext): boolean {
   const earlier = valueIn(scene.actual.before, change, scene);
   const isAsBefore = ({ tables }: Outcome) => valueIn(tables, change, scene) === earlier;
   return earlier !== undefined && scene.serial.every(isAsBefore) && !scene.alone.some(isAsBefore);
@@ -133,7 +149,7 @@ function isToggle(change: ValueChange, scene: Scene): boolean {
  * reference a row that the calls changed, and name its table or repeat its new value. A single value in a column of the same name does not
  * count, since it may be the row's own, like a shipment's status.
  */
-function isRecord({ table, got, wanted }: CountChange, scene: Scene): boolean {
+function isAuditEntry({ table, got, wanted }: CountChange, scene: WeighingContext): boolean {
   const { actual, keys } = scene;
   if (got < wanted || isChecked(table, scene)) return false;
   const set = changesOf(actual.tables, actual.before, keys).filter(isValueChange);
@@ -159,19 +175,21 @@ function isRecord({ table, got, wanted }: CountChange, scene: Scene): boolean {
 const lettersOf = (text: string): string => text.replace(/<[^>]*>|[\W_]/g, '').toLowerCase();
 
 /** Whether each row occurs no more often than it does in some serial order. */
-function isMixture(table: string, { actual, serial }: Scene): boolean {
-  const excess = serial.map(({ tables }) => new Set(surplus(actual.tables[table] ?? [], tables[table] ?? [], rowText).map(rowText)));
+function isMixOfSerialRows(table: string, { actual, serial }: WeighingContext): boolean {
+  const excess = serial.map(
+    ({ tables }) => new Set(multisetDifference(actual.tables[table] ?? [], tables[table] ?? [], rowText).map(rowText)),
+  );
   return (actual.tables[table] ?? []).every((row) => excess.some((texts) => !texts.has(rowText(row))));
 }
 
 /** Whether both calls replace a set of rows without reading it, and the result mixes rows of both. */
-function isBlindMerge(table: string, scene: Scene): boolean {
+function isBlindMerge(table: string, scene: WeighingContext): boolean {
   const { actual, serial, serialRuns } = scene;
-  const replaces = (steps: readonly Step[]) => steps.find((step) => writesTo(step, table))?.label.startsWith('DELETE') === true;
+  const replaces = (steps: readonly Step[]) => steps.find((step) => involvesTable(step, table))?.label.startsWith('DELETE') === true;
   return (
     serialRuns.every((run) => sides.every((side) => replaces(stepsOf(run, side)))) &&
-    isUnguarded(scene) &&
-    isMixture(table, scene) &&
+    isOrderIndependent(scene) &&
+    isMixOfSerialRows(table, scene) &&
     ![actual, ...serial].some((outcome) => addedTo(table, outcome).some(holdsAmount))
   );
 }
@@ -180,11 +198,11 @@ function isBlindMerge(table: string, scene: Scene): boolean {
  * Whether some serial order gives this row the same value, and at least as many rows have it in one. For an existing row the calls must
  * also be order-independent, since they may have checked it.
  */
-function isMergedValue(change: ValueChange, scene: Scene): boolean {
+function isMergedValue(change: ValueChange, scene: WeighingContext): boolean {
   const { table, column, got } = change;
   const { actual, serial } = scene;
   const holders = ({ tables }: Outcome) => (tables[table] ?? []).filter((row) => row[column] === got).length;
   if (serial.every((outcome) => holders(outcome) < holders(actual))) return false;
-  if (isNew(change, scene)) return isMixture(table, scene);
-  return isUnguarded(scene) && serial.some(({ tables }) => valueIn(tables, change, scene) === got);
+  if (isNew(change, scene)) return isMixOfSerialRows(table, scene);
+  return isOrderIndependent(scene) && serial.some(({ tables }) => valueIn(tables, change, scene) === got);
 }

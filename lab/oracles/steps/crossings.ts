@@ -1,23 +1,24 @@
 /** Finds crossings: a write and a read of one store that a trial ran on different nodes, or separated by a restart. */
 import type { Trial } from '../../history/steps';
 import type { Symptom } from './symptom';
-import { type Access, asksOneNode, type Usage } from './usage';
+import { type Access, isPerNodeEndpoint, type StoreUsage } from './usage';
 
 export interface Crossing {
   readonly write: Access;
   readonly read: Access;
 }
 
-export const isReader = ({ step }: Access): boolean => step.kind !== 'look' && !asksOneNode(step);
+export const isReader = ({ step }: Access): boolean => step.kind !== 'look' && !isPerNodeEndpoint(step);
 
 /** Whether the read is a subscription to a broadcast. Unlike other reads, it precedes the write that it sees. */
-export const awaits = (read: Access, usage: Usage): boolean => usage.stores.get(read.store)?.kind === 'broadcast' && read.does === 'read';
+export const isSubscription = (read: Access, usage: StoreUsage): boolean =>
+  usage.stores.get(read.store)?.kind === 'broadcast' && read.does === 'read';
 
-export const overlap = (one: Access, other: Access): boolean =>
+export const mayAccessSameEntry = (one: Access, other: Access): boolean =>
   one.store === other.store && (typeof one.key !== 'number' || typeof other.key !== 'number' || one.key === other.key);
 
 /** Returns, for each store, the crossing most likely to have caused the symptom. */
-export function crossingsIn(trial: Trial, usage: Usage, symptom?: Symptom): ReadonlyMap<string, Crossing> {
+export function crossingsIn(trial: Trial, usage: StoreUsage, symptom?: Symptom): ReadonlyMap<string, Crossing> {
   const { restartAt, repeats } = trial.placement;
   const accesses = usage.accessesIn(trial).filter(({ index }) => index <= (symptom?.after ?? index));
   const writes = accesses.filter((access) => usage.isChange(access));
@@ -25,8 +26,8 @@ export function crossingsIn(trial: Trial, usage: Usage, symptom?: Symptom): Read
   const isApart = (write: Access, read: Access): boolean => {
     if (restartAt !== undefined) return write.index < restartAt && read.index >= restartAt;
     if (usage.stores.get(write.store)?.kind === 'cluster') return false;
-    if (repeated) return repeated.includes(read.index) && !awaits(read, usage);
-    return write.node !== read.node && write.index < read.index !== awaits(read, usage);
+    if (repeated) return repeated.includes(read.index) && !isSubscription(read, usage);
+    return write.node !== read.node && write.index < read.index !== isSubscription(read, usage);
   };
   // Prefer the latest write, since the nodes agreed until then.
   if (repeated) writes.sort((one, other) => other.index - one.index);
@@ -39,7 +40,7 @@ export function crossingsIn(trial: Trial, usage: Usage, symptom?: Symptom): Read
   ];
   const found = new Map<string, Crossing>();
   for (const read of reads) {
-    const write = found.has(read.store) ? undefined : writes.find((each) => overlap(each, read) && isApart(each, read));
+    const write = found.has(read.store) ? undefined : writes.find((each) => mayAccessSameEntry(each, read) && isApart(each, read));
     if (write) found.set(read.store, { write, read });
   }
   return found;

@@ -1,9 +1,9 @@
 /** The oracle that needs no assertions: if node a returns the same result for a read twice, node b must return it too. */
-import { shortened } from '../../../core/text/words';
-import type { Repeat, Trial } from '../../history/steps';
+import { truncateLine } from '../../../core/text/words';
+import type { RepeatedRead, Trial } from '../../history/steps';
 import type { Symptom } from './symptom';
 
-const context = 4;
+const contextWords = 4;
 
 export function differentAnswers({ repeats, steps }: Trial): Symptom | undefined {
   for (const repeat of repeats) {
@@ -20,14 +20,14 @@ export function differentAnswers({ repeats, steps }: Trial): Symptom | undefined
 const wordsOf = (answer: string): readonly string[] => answer.split(/(?<=[\s"'<>,{}[\]])(?=[^\s"'<>,{}[\]])/);
 
 /** Returns excerpts around the first word where b differs from a. Words that vary between a's two results are ignored. */
-function differenceIn({ answers }: Repeat): { a: string; b: string } | undefined {
+function differenceIn({ answers }: RepeatedRead): { a: string; b: string } | undefined {
   const [first = [], other = [], second = []] = answers.map(wordsOf);
   if (first.length !== second.length) return undefined;
   const at = [...first, undefined].findIndex((word, index) => word === second[index] && word !== other[index]);
   if (at < 0) return undefined;
   const around = (words: readonly string[]) => {
-    const part = words.slice(Math.max(0, at - 1), at + context).map((word) => shortened(word.replace(/\s+/g, ' '), 40));
-    return `${at > 1 ? '…' : ''}${part.join('').trim()}${at + context < words.length ? '…' : ''}`;
+    const part = words.slice(Math.max(0, at - 1), at + contextWords).map((word) => truncateLine(word.replace(/\s+/g, ' '), 40));
+    return `${at > 1 ? '…' : ''}${part.join('').trim()}${at + contextWords < words.length ? '…' : ''}`;
   };
   return { a: around(first), b: around(other) };
 }

@@ -1,8 +1,8 @@
 /** Infers from the single-node test run how each store is used, and thus which writes are intentionally node-local. */
-import type { Step, Store, TestRun, Touch } from '../../history/steps';
+import type { Step, Store, StoreAccess, TestRun } from '../../history/steps';
 
 /** A store access, with its step and that step's index. */
-export interface Access extends Touch {
+export interface Access extends StoreAccess {
   readonly store: string;
   readonly step: Step;
   readonly index: number;
@@ -13,17 +13,17 @@ export interface Access extends Touch {
 export const isServed = ({ kind }: Step): boolean => kind !== 'call' && kind !== 'look';
 export const isGet = ({ kind, text }: Step): boolean => kind === 'request' && /^(?:GET|HEAD) /.test(text);
 export const changesRows = ({ touches }: Step): boolean => touches.some(({ store, does }) => store === null && does === 'write');
-export const siteOf = ({ store, place }: Touch): string => `${store} ${place?.path}:${place?.line}`;
+export const siteOf = ({ store, place }: StoreAccess): string => `${store} ${place?.path}:${place?.line}`;
 
 /** Whether the step requests a metrics or health endpoint, which scrapers and load balancers query per node. */
-export const asksOneNode = ({ text }: Step): boolean => /^GET \S*\/(?:metrics|healthz?|livez|readyz)$/.test(text);
+export const isPerNodeEndpoint = ({ text }: Step): boolean => /^GET \S*\/(?:metrics|healthz?|livez|readyz)$/.test(text);
 
 const mayOnlyRead = (step: Step): boolean => isGet(step) || ['call', 'look', 'mount'].includes(step.kind);
 
 /** Whether the test directly calls the module that accesses the store. */
-const isInside = ({ step, place }: Access): boolean => step.kind === 'call' && step.file === place?.path;
+const isDirectStoreCall = ({ step, place }: Access): boolean => step.kind === 'call' && step.file === place?.path;
 
-export class Usage {
+export class StoreUsage {
   readonly stores: ReadonlyMap<string, Store>;
   readonly #fills = new Set<string>();
   /** Write sites that memoize a value whose source the lab cannot see. */
@@ -85,7 +85,7 @@ export class Usage {
   purposeOf(write: Access): string | undefined {
     if (write.measures) return 'a telemetry handler writes it';
     const site = siteOf(write);
-    const fills = this.#memos.has(site) ? mayOnlyRead(write.step) : this.#fills.has(site) && (write.loads || isInside(write));
+    const fills = this.#memos.has(site) ? mayOnlyRead(write.step) : this.#fills.has(site) && (write.loads || isDirectStoreCall(write));
     return fills && !(changesRows(write.step) && !write.loads) ? 'each node fills this cache by itself' : undefined;
   }
 
@@ -100,7 +100,7 @@ export class Usage {
   severityOf(write: Access, read: Access): 'error' | 'warning' | 'info' {
     if (this.stores.get(write.store)?.configured) return 'info';
     if (!this.hasWeb || isServed(write.step) || isServed(read.step)) return 'error';
-    return this.#served.has(write.store) || !(isInside(write) && isInside(read)) ? 'warning' : 'info';
+    return this.#served.has(write.store) || !(isDirectStoreCall(write) && isDirectStoreCall(read)) ? 'warning' : 'info';
   }
 }
 

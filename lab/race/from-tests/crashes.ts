@@ -1,13 +1,13 @@
 /** Chooses the recorded calls to kill and retry. Memory use grows only with the number of distinct calls. */
 import { checksum } from '../../../core/text/checksum';
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { Scenario } from '../scenario';
 import { durableStepsIn, effectsOf } from './durable';
 import { accessOf, nameOf, type Pair, skipReason, titleOf } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
 
 /** A function that dispatches on its argument, such as a webhook handler, can have many distinct calls. */
-const mostForFunction = 8;
+const maxCallsPerFunction = 8;
 
 export interface CrashSelection {
   /** Each pair has the same call as `a` and `b`. */
@@ -38,12 +38,12 @@ export async function selectCrashes(events: AsyncIterable<RecordedEvent> | Itera
   const ranked = [...best].sort(([x, a], [y, b]) => durableStepsIn(b) - durableStepsIn(a) || (x < y ? -1 : 1));
   const taken = new Map<string, number>();
   const chosen = ranked.filter(
-    ([, call]) => (taken.set(nameOf(call), (taken.get(nameOf(call)) ?? 0) + 1).get(nameOf(call)) ?? 0) <= mostForFunction,
+    ([, call]) => (taken.set(nameOf(call), (taken.get(nameOf(call)) ?? 0) + 1).get(nameOf(call)) ?? 0) <= maxCallsPerFunction,
   );
   const omitted = ranked.length - chosen.length;
   return {
     pairs: chosen.sort(([x], [y]) => (x < y ? -1 : 1)).map(([key, call]) => ({ key, kind: 'self', a: call, b: call })),
-    notes: omitted > 0 ? [`Not crashed: ${counted(omitted, 'more call')} of functions that have ${mostForFunction} others.`] : [],
+    notes: omitted > 0 ? [`Not crashed: ${countWithNoun(omitted, 'more call')} of functions that have ${maxCallsPerFunction} others.`] : [],
   };
 }
 

@@ -5,7 +5,7 @@ import { tableName } from './derived/rows';
 import { functionOf, type Pair } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
 
-export interface Facts {
+export interface PriorityInputs {
   /** The pairs behind the scenarios. A scenario's id is the key of its pair. */
   readonly pairs: readonly Pair[];
   readonly events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
@@ -17,14 +17,17 @@ export interface Facts {
 /** Each weight exceeds the sum of the smaller ones. */
 const weights = { warned: 4, changesAmount: 2, insertsAmount: 1 };
 
-const fraction = /^(?:numeric|decimal|money|real|double|float)/;
-const integer = /^(?:smallint|integer|bigint)$/;
+const fractionalTypePattern = /^(?:numeric|decimal|money|real|double|float)/;
+const integerTypePattern = /^(?:smallint|integer|bigint)$/;
 
 /** Sorts by descending weight. The sort is stable. */
-export async function inOrder(scenarios: readonly Scenario[], { pairs, events, columns, warned }: Facts): Promise<readonly Scenario[]> {
+export async function sortByPriority(
+  scenarios: readonly Scenario[],
+  { pairs, events, columns, warned }: PriorityInputs,
+): Promise<readonly Scenario[]> {
   const statements = new Map<number, string>();
   for await (const event of events) if (event.type === 'statement') statements.set(event.id, event.sql);
-  const numbers = numbersIn(columns);
+  const numbers = numericColumnsByTable(columns);
 
   const amountWeightOf = (call: CallEvent): number => {
     const ran = call.statements.map(({ id, wrote, tables }) => ({
@@ -35,7 +38,7 @@ export async function inOrder(scenarios: readonly Scenario[], { pairs, events, c
     const inserted = ran.flatMap(({ sql, written }) => (/^\s*INSERT\b/i.test(sql) ? written : []));
     // A balance may be the sum of a ledger's rows.
     if (inserted.length > 0 && ran.some(({ sql }) => /\bsum\(/i.test(sql))) return weights.changesAmount;
-    return inserted.some(({ type }) => fraction.test(type)) ? weights.insertsAmount : 0;
+    return inserted.some(({ type }) => fractionalTypePattern.test(type)) ? weights.insertsAmount : 0;
   };
   const isWarned = (call: CallEvent) => [functionOf(call), ...call.writers].some((name) => warned.has(name));
 
@@ -52,7 +55,9 @@ export async function inOrder(scenarios: readonly Scenario[], { pairs, events, c
 }
 
 /** Returns each table's numeric columns, except `id` and `*_id`. */
-function numbersIn(columns: Facts['columns']): ReadonlyMap<string, readonly { readonly name: string; readonly type: string }[]> {
+function numericColumnsByTable(
+  columns: PriorityInputs['columns'],
+): ReadonlyMap<string, readonly { readonly name: string; readonly type: string }[]> {
   return new Map(
     Object.values(columns)
       .flatMap((tables) => Object.entries(tables))
@@ -60,7 +65,7 @@ function numbersIn(columns: Facts['columns']): ReadonlyMap<string, readonly { re
         tableName(table),
         all
           .flatMap((column) => (column ? { name: column.name.replaceAll('"', '').toLowerCase(), type: column.type } : []))
-          .filter(({ name, type }) => (fraction.test(type) || integer.test(type)) && !/(?:^|_)id$/.test(name)),
+          .filter(({ name, type }) => (fractionalTypePattern.test(type) || integerTypePattern.test(type)) && !/(?:^|_)id$/.test(name)),
       ]),
   );
 }

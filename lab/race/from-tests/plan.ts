@@ -1,7 +1,7 @@
 /** `netsplit race --from-tests`: records the project's tests under `mix test`, and makes scenarios of their calls. Start here. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { Columns, Database, Scratch, Snapshot } from '../../database/database';
 import { excerpt, LabError } from '../../error';
 import type { Lab } from '../../lab';
@@ -10,16 +10,16 @@ import type { Vm } from '../../nodes/vm';
 import { watchChanges } from '../changes';
 import { readCode } from '../own-code';
 import type { Planner } from '../race';
-import type { Code, RecordedState } from '../scenario';
+import type { ApplicationCode, RecordedState } from '../scenario';
 import type { Changes } from './changed/code';
 import { ChangeSelection, planWithoutCode } from './changed/selection';
 import { selectCrashes } from './crashes';
 import { derivePairs } from './derived/derive';
-import { inOrder } from './order';
+import { sortByPriority } from './order';
 import { selectPairs } from './pairs';
 import { type CallEvent, Recording } from './recording';
 import { chooseRequests } from './requests';
-import { type Finished, planOf } from './scenarios';
+import { planOf, type RecordingReport } from './scenarios';
 import { isStoredAsText, setupSource } from './setup-source';
 
 const start = request<{ directory: string; scratches: readonly Scratch[]; maxSnapshotBytes: number }, readonly string[]>(
@@ -28,7 +28,7 @@ const start = request<{ directory: string; scratches: readonly Scratch[]; maxSna
 );
 const reportTests = request('Netsplit.Record.Progress', 'start');
 const testRecorded = event<null>('test_recorded');
-const finish = request<NoArgument, Finished>('Netsplit.Record', 'finish');
+const finish = request<NoArgument, RecordingReport>('Netsplit.Record', 'finish');
 
 /** Limits the snapshot size, because one is taken before each writing call and restored before each schedule. */
 const maxSnapshotBytes = 2_000_000;
@@ -53,7 +53,7 @@ export function planFromTests(
     const warned = findWarned();
     const recorded = await record(lab, recording, progress, async (vm) => {
       let tests = 0;
-      vm.on(testRecorded, () => status?.(`Recording the calls of mix test: ${counted(++tests, 'test')} so far`));
+      vm.on(testRecorded, () => status?.(`Recording the calls of mix test: ${countWithNoun(++tests, 'test')} so far`));
       narrowed = changes && (await ChangeSelection.of(vm, changes, lab.project, args));
       if (narrowed?.args.length === 0) return undefined;
       warmUp();
@@ -85,7 +85,7 @@ export function planFromTests(
     const derived = { pairs: [...ofCalls.pairs, ...ofRequests.pairs], untried: ofCalls.untried + ofRequests.untried };
     const whole = planOf(selection, { ...found, derived, crashes, stateOf, isText, fileOf: (name) => recording.file(name) });
     const pairs = [...selection.pairs, ...crashes.pairs, ...derived.pairs];
-    const scenarios = await inOrder(whole.scenarios, { pairs, events: recording.events(), columns, warned: new Set(await warned) });
+    const scenarios = await sortByPriority(whole.scenarios, { pairs, events: recording.events(), columns, warned: new Set(await warned) });
     return narrowed?.narrow({ ...whole, scenarios }) ?? { ...whole, scenarios };
   };
   return Object.assign(plan, { runsTests: true, withoutLab: (root: string) => changes && planWithoutCode(changes, root) });
@@ -123,11 +123,11 @@ async function record(
   choose: (vm: Vm) => Promise<readonly string[] | undefined>,
 ) {
   let files: readonly string[] | undefined;
-  let code: Code | undefined;
+  let code: ApplicationCode | undefined;
   let began = 0;
   let columns: Readonly<Record<string, Columns>> = {};
   let unrecorded: readonly string[] = [];
-  let finished: Finished | undefined;
+  let finished: RecordingReport | undefined;
   const { output } = await lab.mixTest({
     // A fixed seed lets each shard of a CI matrix find the same scenarios.
     // On SQLite, run tests one at a time: concurrent ones would wait too long for the write lock.

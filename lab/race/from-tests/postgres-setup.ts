@@ -2,26 +2,26 @@
 
 import type { Column, Columns } from '../../database/database';
 import { createStatement } from '../../database/postgres/additions';
-import type { Contents } from '../../database/postgres/sql';
+import type { PostgresSnapshot } from '../../database/postgres/sql';
 import { idRange } from '../../history/ids';
 import { heredoc, markTimes } from './times';
 
 /** Whether the column holds dates or timestamps, including arrays and ranges of them. */
 const isTime = (column: Column | null | undefined) => /^(?:date|timestamp|ts(?:tz)?(?:multi)?range)/.test(column?.type ?? '');
 
-export function postgresSetup(repo: string, recorded: Contents, initial: Contents, columns: Columns): readonly string[] {
+export function postgresSetup(repo: string, recorded: PostgresSnapshot, initial: PostgresSnapshot, columns: Columns): readonly string[] {
   return statementsOf(recorded, initial, columns).map((sql) => `${repo}.query!(${heredoc(sql)})`);
 }
 
 /** Whether `text` is the value of a column that is not of a time type, and so is not shifted on replay. */
-export function isTextInPostgres(text: string, contents: Contents, columns: Columns): boolean {
+export function isTextInPostgres(text: string, contents: PostgresSnapshot, columns: Columns): boolean {
   return Object.entries(contents.tables ?? {}).some(([table, rows]) => {
     const types = columnsOf(table, contents, columns);
     return rows.some((row) => row.includes(text) && fieldsOf(row).some((field, index) => field === text && !isTime(types[index])));
   });
 }
 
-export function postgresRows(table: string, contents: Contents, columns: Columns) {
+export function postgresRows(table: string, contents: PostgresSnapshot, columns: Columns) {
   const known = columnsOf(table, contents, columns);
   return (contents.tables?.[table] ?? []).map((row) =>
     fieldsOf(row).flatMap((value, index) => (known[index] ? [[known[index].name, value] as const] : [])),
@@ -33,7 +33,7 @@ export function postgresRowWith(
   row: string,
   values: readonly (string | null)[],
   table: string,
-  contents: Contents,
+  contents: PostgresSnapshot,
   columns: Columns,
 ): string {
   const known = columnsOf(table, contents, columns);
@@ -44,7 +44,7 @@ export function postgresRowWith(
 }
 
 /** Returns a table's columns. For a table that a test created, the types are parsed from its CREATE statement. */
-function columnsOf(table: string, recorded: Contents, migrated: Columns): Columns[string] {
+function columnsOf(table: string, recorded: PostgresSnapshot, migrated: Columns): Columns[string] {
   const names = recorded.columns?.[table];
   if (!names) return migrated[table] ?? [];
   const create = recorded.additions?.flatMap(({ create }) => create ?? []).find((sql) => sql?.startsWith(`CREATE TABLE ${table} (`)) ?? '';
@@ -53,7 +53,7 @@ function columnsOf(table: string, recorded: Contents, migrated: Columns): Column
   return names.map((name) => (name === null ? null : { name, type: typeOf(name) }));
 }
 
-function statementsOf(recorded: Contents, initial: Contents, columns: Columns): readonly string[] {
+function statementsOf(recorded: PostgresSnapshot, initial: PostgresSnapshot, columns: Columns): readonly string[] {
   const seeds = Object.entries(initial.tables ?? {});
   // Keep the rows that migrations seed only if they are unchanged and have no UUIDs, which differ in each run.
   const keepsSeeds = seeds.every(([table, rows]) => {
@@ -76,14 +76,14 @@ function statementsOf(recorded: Contents, initial: Contents, columns: Columns): 
   const replaced = Object.keys({ ...initial.tables, ...recorded.tables }).filter((table) => !(keepsSeeds && initial.tables?.[table]));
   return [
     ...(recorded.additions ? [createStatement(recorded, literal)] : []),
-    ...together(replaced.map((table) => `DELETE FROM ${unqualified(table)}`)),
-    ...together(inserts),
+    ...asSingleStatement(replaced.map((table) => `DELETE FROM ${unqualified(table)}`)),
+    ...asSingleStatement(inserts),
     ...(setvals.length > 0 ? [`SELECT ${setvals.join(',\n  ')}`] : []),
   ];
 }
 
 /** Foreign keys are checked at the end of a statement, so within one the order of the tables does not matter. */
-function together(statements: readonly string[]): readonly string[] {
+function asSingleStatement(statements: readonly string[]): readonly string[] {
   if (statements.length <= 1) return statements;
   const parts = statements.map((sql, index) => `t${index + 1} AS (${sql.includes('\n') ? `\n${sql.replace(/^/gm, '  ')}\n` : sql})`);
   return [`WITH ${parts.join(',\n')}\nSELECT 1`];

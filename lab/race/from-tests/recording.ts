@@ -9,7 +9,7 @@ import type { SkipReason } from '../scenario';
 import { Pack } from './pack';
 
 /** A transaction boundary or an external effect within a call. `after` is the number of statements that ran before it. */
-export type Moment =
+export type TimelineEvent =
   | { readonly after: number; readonly kind: 'begin' | 'commit' | 'rollback' }
   /**
    * `table` is the effect's pseudo-table: see lab/history/effects.ts. A job is logged as a statement on `oban_jobs` instead, even if Oban
@@ -59,7 +59,7 @@ export interface CallEvent {
   }[];
   readonly statementCount: number;
   /** The call's transaction boundaries and external effects, in order. */
-  readonly timeline?: readonly Moment[];
+  readonly timeline?: readonly TimelineEvent[];
   /** The total number of statements that changed rows. `tables` lists the changed tables. */
   readonly writes: number;
   readonly tables: readonly string[];

@@ -6,7 +6,7 @@ import type { CallEvent, RecordedEvent } from './recording';
 type Events = () => AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
 
 /** Views of a recording. A request is paired only with requests: a bare context call would skip the checks and locks of its controller. */
-export type Chosen = Readonly<Record<'all' | 'calls' | 'requests', () => AsyncIterable<RecordedEvent>>>;
+export type RecordingViews = Readonly<Record<'all' | 'calls' | 'requests', () => AsyncIterable<RecordedEvent>>>;
 
 /** The tables that a writing request reads and writes. */
 interface Footprint {
@@ -24,7 +24,7 @@ interface Footprint {
 }
 
 /** `tables` are the database's tables. A read of any other relation, such as a view, is assumed to depend on all of them. */
-export async function chooseRequests(events: Events, tables: readonly string[]): Promise<Chosen> {
+export async function chooseRequests(events: Events, tables: readonly string[]): Promise<RecordingViews> {
   const statements = new Map<number, readonly string[]>();
   const footprints = new Map<string, Footprint>();
   /** By id of each request that opens a transaction: the number of writes by the calls inside it. */
@@ -45,7 +45,7 @@ export async function chooseRequests(events: Events, tables: readonly string[]):
   const matters = (one: Footprint) =>
     one.exceedsCall ||
     one.checks.some((table) => one.writes.includes(table) || !known.has(table)) ||
-    (!one.isEvent && all.some((other) => outdates(other, one) || outdates(one, other)));
+    (!one.isEvent && all.some((other) => invalidatesCheck(other, one) || invalidatesCheck(one, other)));
   const raced = new Map([...footprints].filter(([, one]) => matters(one)));
   const actions = new Set([...raced.values()].map(({ action }) => action));
 
@@ -69,7 +69,7 @@ export async function chooseRequests(events: Events, tables: readonly string[]):
  * Whether `writer` writes a table that `checker` checked, and also reads one that `checker` writes. Without this cycle, the outcome equals
  * running `checker` first. So looking up the logged-in user does not by itself make a request worth racing.
  */
-function outdates(writer: Footprint, checker: Footprint): boolean {
+function invalidatesCheck(writer: Footprint, checker: Footprint): boolean {
   return checker.checks.some((table) => writer.writes.includes(table)) && checker.writes.some((table) => writer.reads.includes(table));
 }
 

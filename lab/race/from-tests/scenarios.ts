@@ -1,18 +1,18 @@
 /** Turns the chosen pairs of calls into scenarios, with notes on what they do not cover. */
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { Snapshot } from '../../database/database';
 import type { Place } from '../../history/place';
-import { listed, type PublicFunction, withArity } from '../own-code';
+import { listInSourceOrder, type PublicFunction, withArity } from '../own-code';
 import type { Plan, RecordedCall, RecordedState, Scenario, WriteGroup } from '../scenario';
 import { type CrashSelection, crashScenario } from './crashes';
-import type { Derived } from './derived/derive';
+import type { DerivedPairs } from './derived/derive';
 import { functionOf, nameOf, type Pair, type Selection, titleOf } from './pairs';
 import type { CallEvent } from './recording';
-import { type FakeFunction, readAnswered, stubsSource } from './stubs';
-import { clock, hasTimes, relativeTimes } from './times';
+import { type FakeFunction, readMockResponses, stubsSource } from './stubs';
+import { hasTimes, nowBindingSource, relativeTimes } from './times';
 
 /** The agent's report after the last test. */
-export interface Finished {
+export interface RecordingReport {
   readonly functions: readonly PublicFunction[];
   /** The writes that happened outside any logged call. */
   readonly writes: readonly (Omit<WriteGroup, 'place'> & { readonly place?: Place | null })[];
@@ -23,11 +23,11 @@ export interface Finished {
   readonly fakes?: readonly FakeFunction[];
 }
 
-export interface Context extends Finished {
+export interface Context extends RecordingReport {
   /** The modules that could not be instrumented for recording. */
   readonly unrecorded: readonly string[];
   readonly crashes?: CrashSelection;
-  readonly derived?: Derived;
+  readonly derived?: DerivedPairs;
   /** Returns the state before the call. Its source still contains time markers: see `times.ts`. */
   stateOf(call: CallEvent, rows?: Snapshot): RecordedState;
   /** Whether the rows before the call have this string in a column that holds no times. */
@@ -42,7 +42,7 @@ export function planOf(selection: Selection, context: Context): Plan {
   const { functions, writes: outside, tables, unrecorded, derived = { pairs: [], untried: 0 }, stateOf, isText, fileOf } = context;
   const places = new Map(functions.map(({ name, arity, path, line }): [string, Place] => [withArity(name, arity), { path, line }]));
   const seen = new Set([...selection.writers, ...outside.flatMap(({ name }) => name?.replace(/\/\d+$/, '') ?? [])]);
-  const writers = listed(functions.filter(({ name, writes }) => writes || seen.has(name)));
+  const writers = listInSourceOrder(functions.filter(({ name, writes }) => writes || seen.has(name)));
   const arities = new Map(writers.map(({ name }) => [name.replace(/\/\d+$/, ''), name]));
 
   /** Makes times relative to when `first` was recorded, since both calls start from its snapshot. */
@@ -53,11 +53,11 @@ export function planOf(selection: Selection, context: Context): Plan {
     const state = { ...recorded, withRows: (rows: Snapshot) => setupOf(a, b, rows) };
     if (!marked) return state;
     const source = (effects: readonly string[] = []) => {
-      const [first = [], second = []] = [...new Set([a.answers, b.answers])].map((id) => readAnswered(fileOf(`${id}.stubs`)));
+      const [first = [], second = []] = [...new Set([a.answers, b.answers])].map((id) => readMockResponses(fileOf(`${id}.stubs`)));
       const stubs = stubsSource(first, second, context.fakes, effects);
       if (stubs === undefined) return undefined;
       const rows = `${marked()}\n\n${stubs}`.trimEnd();
-      return [rows, sourceOf(a), sourceOf(b)].some(hasTimes) ? `${clock}\n\n${relative(rows, a)}` : rows;
+      return [rows, sourceOf(a), sourceOf(b)].some(hasTimes) ? `${nowBindingSource}\n\n${relative(rows, a)}` : rows;
     };
     return { ...state, source };
   };
@@ -82,7 +82,7 @@ export function planOf(selection: Selection, context: Context): Plan {
 
   const scenarioOf = ({ key, kind, a, b, repeats }: Pair, isRace = true): Scenario => ({
     id: key,
-    name: `${titleOf(a)} with ${partnerOf(kind, a, b)}`,
+    name: `${titleOf(a)} with ${describeSecondCall(kind, a, b)}`,
     ...(b.place && { place: b.place }),
     setup: setupOf(a, b),
     a: callOf(a, a),
@@ -101,7 +101,7 @@ export function planOf(selection: Selection, context: Context): Plan {
     ),
   });
 
-  const unexercised = listed(functions.filter(({ name, writes }) => writes && !seen.has(name)));
+  const unexercised = listInSourceOrder(functions.filter(({ name, writes }) => writes && !seen.has(name)));
 
   // The name of a tenant's table starts with its schema.
   const isOwn = (table: string) => tables.includes(table.slice(table.indexOf('.') + 1));
@@ -116,14 +116,14 @@ export function planOf(selection: Selection, context: Context): Plan {
   return { scenarios, code: { writers }, writes, unexercised, notes };
 }
 
-function whyUnlikely(a: CallEvent, b: CallEvent, isRace: boolean, { callers }: Finished): Pick<Scenario, 'unlikely'> {
+function whyUnlikely(a: CallEvent, b: CallEvent, isRace: boolean, { callers }: RecordingReport): Pick<Scenario, 'unlikely'> {
   const uncalled = [a, b].find((call) => call.arity !== null && !call.request && callers?.uncalled.includes(functionOf(call)));
   if (uncalled) return { unlikely: `Only tests call ${nameOf(uncalled)}.` };
   const isOneWorker = isRace && a.job && a.module === b.module && a.arguments === b.arguments && callers?.alone.includes(a.module);
   return isOneWorker ? { unlikely: 'The worker is unique or scheduled, so this takes a job that runs for an hour or is rescued.' } : {};
 }
 
-function partnerOf(kind: Pair['kind'], a: CallEvent, b: CallEvent): string {
+function describeSecondCall(kind: Pair['kind'], a: CallEvent, b: CallEvent): string {
   if (kind === 'self') return 'itself';
   if (kind === 'sibling') return 'itself on a similar row';
   if (kind === 'copy') return 'itself on a copy of a row';
@@ -151,11 +151,17 @@ function sourceOf({
     : undefined;
 }
 
-function notesOf({ tests, failedTests, writingCalls }: Selection, unrecorded: readonly string[], { untried }: Derived): readonly string[] {
+function notesOf(
+  { tests, failedTests, writingCalls }: Selection,
+  unrecorded: readonly string[],
+  { untried }: DerivedPairs,
+): readonly string[] {
   const some = (names: readonly string[]) => `${names.slice(0, 5).join(', ')}${names.length > 5 ? ` and ${names.length - 5} more` : ''}`;
   return [
-    `Recorded ${counted(writingCalls, 'writing call')} in ${counted(tests, 'test')}${failedTests > 0 ? `, of which ${failedTests} failed` : ''}.`,
-    ...(untried > 0 ? [`Not tried: ${counted(untried, 'less likely pair')} that no test makes. Name fewer test files to reach them.`] : []),
+    `Recorded ${countWithNoun(writingCalls, 'writing call')} in ${countWithNoun(tests, 'test')}${failedTests > 0 ? `, of which ${failedTests} failed` : ''}.`,
+    ...(untried > 0
+      ? [`Not tried: ${countWithNoun(untried, 'less likely pair')} that no test makes. Name fewer test files to reach them.`]
+      : []),
     ...(unrecorded.length > 0 ? [`Not recorded, because they cannot be compiled again from their debug info: ${some(unrecorded)}.`] : []),
   ];
 }

@@ -1,16 +1,16 @@
 /** Turns recorded rows into the setup of a race file. The INSERTs list their columns, so that they still work after a fix adds one. */
 import type { Columns, Snapshot } from '../../database/database';
-import type { Contents } from '../../database/postgres/sql';
+import type { PostgresSnapshot } from '../../database/postgres/sql';
 import type { FileContents } from '../../database/sqlite/sql';
 import { isTextInPostgres, postgresRows, postgresRowWith, postgresSetup } from './postgres-setup';
 import { isTextInSqlite, sqliteRows, sqliteRowWith, sqliteSetup } from './sqlite-setup';
 
-type ByRepo = Readonly<Record<string, Columns>>;
+type ColumnsByRepo = Readonly<Record<string, Columns>>;
 
-const parse = (json: string): Contents | FileContents => JSON.parse(json);
+const parse = (json: string): PostgresSnapshot | FileContents => JSON.parse(json);
 
 /** `environment` is the items of a keyword list, as Elixir source. The times in the result are marked for `relativeTimes`. */
-export function setupSource(snapshot: Snapshot, initial: Snapshot, columns: ByRepo, environment: string): string {
+export function setupSource(snapshot: Snapshot, initial: Snapshot, columns: ColumnsByRepo, environment: string): string {
   const queries = Object.entries(snapshot).flatMap(([repo, json]) => {
     const [recorded, seeds, known] = [parse(json), JSON.parse(initial[repo] ?? '{}'), columns[repo] ?? {}];
     return 'dialect' in recorded ? sqliteSetup(repo, recorded, seeds, known) : postgresSetup(repo, recorded, seeds, known);
@@ -20,7 +20,7 @@ export function setupSource(snapshot: Snapshot, initial: Snapshot, columns: ByRe
 }
 
 /** Whether `text` is the value of a column that is not of a time type, and so is not shifted on replay. */
-export function isStoredAsText(text: string, snapshot: Snapshot, columns: ByRepo): boolean {
+export function isStoredAsText(text: string, snapshot: Snapshot, columns: ColumnsByRepo): boolean {
   return Object.entries(snapshot).some(([repo, json]) => {
     const [contents, known] = [parse(json), columns[repo] ?? {}];
     return 'dialect' in contents ? isTextInSqlite(text, contents, known) : isTextInPostgres(text, contents, known);
@@ -28,7 +28,7 @@ export function isStoredAsText(text: string, snapshot: Snapshot, columns: ByRepo
 }
 
 /** The rows in their order, as pairs of a column and its value. A boolean is `t` or `f`. */
-export function recordedRows(snapshot: Snapshot, columns: ByRepo) {
+export function recordedRows(snapshot: Snapshot, columns: ColumnsByRepo) {
   return Object.entries(snapshot).flatMap(([repo, json]) => {
     const [contents, known] = [parse(json), columns[repo] ?? {}];
     return Object.keys(contents.tables ?? {}).flatMap((table) =>
@@ -45,7 +45,7 @@ export function withValues(
   row: string,
   values: readonly (string | null)[],
   table: string,
-  contents: Contents | FileContents,
+  contents: PostgresSnapshot | FileContents,
   columns: Columns,
 ): string {
   return 'dialect' in contents

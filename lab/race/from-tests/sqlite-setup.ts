@@ -4,10 +4,10 @@ import { type FileContents, rebuildStatements } from '../../database/sqlite/sql'
 import { identifier, literal, literalsOf, stringOf, textOf } from '../../database/sqlite/values';
 import { heredoc } from './times';
 
-const time = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d:\d\d(?:\.\d{1,6})?Z?)?$/;
+const timePattern = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d:\d\d(?:\.\d{1,6})?Z?)?$/;
 
 /** SQLite stores times as text. If no Ecto schema gives the column's type, only the value's format decides. */
-const isTime = (text: string, type: string) => time.test(text) && /^$|date/.test(type);
+const isTime = (text: string, type: string) => timePattern.test(text) && /^$|date/.test(type);
 
 function columnsOf(table: string, contents: FileContents, columns: Columns) {
   return (contents.columns[table] ?? []).map((name) => ({ name, type: columns[table]?.find((known) => known?.name === name)?.type ?? '' }));

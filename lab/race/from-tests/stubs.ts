@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { effectTable } from '../../history/effects';
 
 /** One response of a mock, as `Netsplit.Record.Answers` logs it. All strings are Elixir source. */
-export interface Answered {
+export interface MockResponse {
   /** The mock, or the name of the `Req.Test` stub. */
   readonly owner: string | null;
   readonly function?: string;
@@ -35,7 +35,7 @@ export interface FakeFunction {
   readonly isReplayed: boolean;
 }
 
-export function readAnswered(file: string): readonly Answered[] {
+export function readMockResponses(file: string): readonly MockResponse[] {
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
   return lines.filter((line) => line !== '').map((line) => JSON.parse(line));
 }
@@ -45,8 +45,8 @@ export function readAnswered(file: string): readonly Answered[] {
  * run's external effects.
  */
 export function stubsSource(
-  a: readonly Answered[],
-  b: readonly Answered[],
+  a: readonly MockResponse[],
+  b: readonly MockResponse[],
   fakes: readonly FakeFunction[] = [],
   effects: readonly string[] = [],
 ): string | undefined {
@@ -54,26 +54,26 @@ export function stubsSource(
   const faked = fakeStubs(a, b, fakes, effects);
   if (faked.includes(undefined) || all.some(({ owner, answer }) => owner === null || answer === null)) return undefined;
   const definitions = new Set(all.flatMap(({ definition }) => definition ?? []));
-  const stubs = grouped(all, (one) => (one.request ? `${one.owner}` : `${one.owner} ${one.function} ${one.arguments.length}`)).map(
+  const stubs = groupResponses(all, (one) => (one.request ? `${one.owner}` : `${one.owner} ${one.function} ${one.arguments.length}`)).map(
     (own) => {
       const [first] = own;
-      const clauses = grouped(own, ({ request }) => request ?? '').flatMap((route) => clausesOf(route, a));
+      const clauses = groupResponses(own, ({ request }) => request ?? '').flatMap((route) => clausesOf(route, a));
       const head = first.request ? `Req.Test.stub(${first.owner}` : `Mox.stub(${first.owner}, ${first.function}`;
-      return `${head}, ${functionOf(clauses)})`;
+      return `${head}, ${anonymousFunctionSource(clauses)})`;
     },
   );
   return [...definitions, ...stubs, ...faked].join('\n');
 }
 
-function functionOf(clauses: readonly string[]): string {
+function anonymousFunctionSource(clauses: readonly string[]): string {
   const [only = ''] = clauses;
   return clauses.length === 1 && !only.includes('\n') ? `fn ${only} end` : `fn\n${indented(clauses.join('\n'))}\nend`;
 }
 
 /** Also stubs functions of a fake that the calls did not reach in their test, such as a refund, because an interleaving may reach them. */
 function fakeStubs(
-  a: readonly Answered[],
-  b: readonly Answered[],
+  a: readonly MockResponse[],
+  b: readonly MockResponse[],
   fakes: readonly FakeFunction[],
   effects: readonly string[],
 ): readonly (string | undefined)[] {
@@ -88,27 +88,27 @@ function fakeStubs(
     if (own.length === 0 && !isEffect(fake) && !(usual !== null && used.has(owner))) return [];
     const [first = { owner, function: name, arguments: Array(arity).fill(null), answer: usual }, ...more] = own;
     const isWritten = [first, ...more].every(({ answer }) => answer !== null) && (isReplayed || capture === null);
-    const answer = isWritten ? functionOf(clausesOf([first, ...more], a)) : capture;
+    const answer = isWritten ? anonymousFunctionSource(clausesOf([first, ...more], a)) : capture;
     if (answer === null || options === null) return [undefined];
     return [`Netsplit.Fake.stub(${[owner, name, answer, ...(options === '[]' ? [] : [options.slice(1, -1)])].join(', ')})`];
   });
 }
 
-type Group = readonly [Answered, ...Answered[]];
+type Group = readonly [MockResponse, ...MockResponse[]];
 
-function grouped(items: readonly Answered[], keyOf: (item: Answered) => string): readonly Group[] {
-  const groups = new Map<string, [Answered, ...Answered[]]>();
+function groupResponses(items: readonly MockResponse[], keyOf: (item: MockResponse) => string): readonly Group[] {
+  const groups = new Map<string, [MockResponse, ...MockResponse[]]>();
   for (const item of items) if (!groups.get(keyOf(item))?.push(item)) groups.set(keyOf(item), [item]);
   return [...groups.values()];
 }
 
 const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
-const agree = (group: readonly Answered[]): boolean => group.every(({ answer }) => answer === group[0]?.answer);
+const haveSameAnswer = (group: readonly MockResponse[]): boolean => group.every(({ answer }) => answer === group[0]?.answer);
 
 /**
  * Builds a stub's clauses for one function or route. The last clause matches any arguments. `firsts` are the responses that call `a` got.
  */
-function clausesOf(route: Group, firsts: readonly Answered[]): readonly string[] {
+function clausesOf(route: Group, firsts: readonly MockResponse[]): readonly string[] {
   const [first] = route;
   const clause = (body: string, index = -1, pattern: string | null = null) => {
     const field = index < 0 ? '' : `, ${index === 0 ? 'request_path' : 'query_string'}: ${pattern}`;
@@ -116,10 +116,12 @@ function clausesOf(route: Group, firsts: readonly Answered[]): readonly string[]
     const head = `${first.request ? `%{${first.request}${field}} = conn` : patterns} ->`.trim();
     return body.includes('\n') ? `${head}\n${indented(body)}` : `${head} ${body}`;
   };
-  if (agree(route)) return [clause(`${first.answer}`)];
+  if (haveSameAnswer(route)) return [clause(`${first.answer}`)];
 
-  const byArgument = (index: number) => grouped(route, (one) => `${one.arguments[index]}`);
-  const index = first.arguments.findIndex((_, at) => route.every((one) => one.arguments[at] !== null) && byArgument(at).every(agree));
+  const byArgument = (index: number) => groupResponses(route, (one) => `${one.arguments[index]}`);
+  const index = first.arguments.findIndex(
+    (_, at) => route.every((one) => one.arguments[at] !== null) && byArgument(at).every(haveSameAnswer),
+  );
   if (index >= 0)
     return byArgument(index).map(([one], at, { length }) =>
       at === length - 1 ? clause(`${one.answer}`) : clause(`${one.answer}`, index, one.arguments[index]),
@@ -127,7 +129,7 @@ function clausesOf(route: Group, firsts: readonly Answered[]): readonly string[]
 
   const own = route.filter((one) => firsts.includes(one));
   const turns = own.length > 0 ? own : route;
-  if (agree(turns)) return [clause(`${turns[0]?.answer}`)];
+  if (haveSameAnswer(turns)) return [clause(`${turns[0]?.answer}`)];
   const key = `{${first.owner}, ${first.request ? JSON.stringify(first.request.replace(/[^\w ]|method: |path_info: /g, '')) : first.function}}`;
   const cases = turns.map(({ answer }, turn) => `${turn === turns.length - 1 ? '_' : turn} ->\n${indented(`${answer}`)}`);
   return [clause(`turn = Process.get(${key}, 0)\nProcess.put(${key}, turn + 1)\n\ncase turn do\n${indented(cases.join('\n'))}\nend`)];

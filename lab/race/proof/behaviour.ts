@@ -3,7 +3,7 @@ import type { History, Run } from '../../history/race';
 import { changesOf } from '../../oracles/race/changes';
 import { differences, differingParts } from '../../oracles/race/differences';
 import { outcomesOf, sides, withoutIgnored } from '../../oracles/race/outcome';
-import { createHider } from '../../oracles/race/secrets';
+import { createSecretMasker } from '../../oracles/race/secrets';
 import { defaultLimits } from '../examine';
 import type { Runner } from '../runner';
 import type { Scenario } from '../scenario';
@@ -13,7 +13,7 @@ import { Trials } from '../trials';
  * Runs each call alone, and both in sequence. Before an edit, two `rounds` are needed to detect nondeterministic values. `withIdleRun` adds
  * a run with no calls, which shows the state after the setup.
  */
-export async function runInTurn(
+export async function runSerially(
   runner: Runner,
   scenario: Scenario,
   rounds: number,
@@ -39,7 +39,7 @@ export async function runInTurn(
  */
 export function changeOfBehaviour(before: History, after: readonly Run[], hasFixedRows: boolean): string | undefined {
   const outcomes = outcomesOf(before);
-  const hide = createHider([...before.runs, ...after]);
+  const hide = createSecretMasker([...before.runs, ...after]);
   for (const run of after) {
     const earlier = before.runs.filter(({ order }) => order === run.order);
     const actual = outcomes.of(run);

@@ -1,32 +1,35 @@
 /** Reasons to withhold a candidate whose races pass, and the caveat about slow work inside its new transaction. */
-import type { Doubt, Enclosure, NamedPlace } from './edit';
+import type { NamedPlace, TransactionScope, WithholdReason } from './edit';
 
-const named = ({ name, path, line }: NamedPlace): string => `\`${name}\` at ${path}:${line}`;
+const describeCallSite = ({ name, path, line }: NamedPlace): string => `\`${name}\` at ${path}:${line}`;
 
 /** Returns the first reason not to apply the candidate, if any. `covered` are the ids of the coverage probes that ran on the nodes. */
-export function doubtOf({ probes, aborting, undoing, harm }: Enclosure, covered: ReadonlySet<string>): Doubt | undefined {
+export function withholdReasonOf(
+  { probes, aborting, undoing, harm }: TransactionScope,
+  covered: ReadonlySet<string>,
+): WithholdReason | undefined {
   if (harm) return harm;
   const [handled] = aborting;
   // Coverage cannot prove this branch safe: a failed validation takes it too, without aborting the transaction.
   if (handled) {
-    const reason = `the code goes on after a failure of ${named(handled)}, which would now abort the whole transaction.`;
+    const reason = `the code goes on after a failure of ${describeCallSite(handled)}, which would now abort the whole transaction.`;
     return { because: 'handled-failure', path: handled.path, line: handled.line, reason };
   }
   const [raising] = undoing;
   if (raising) {
-    const reason = `${named(raising)} can end the call after a write, which the transaction would now roll back.`;
+    const reason = `${describeCallSite(raising)} can end the call after a write, which the transaction would now roll back.`;
     return { because: 'harm', path: raising.path, line: raising.line, reason };
   }
   const missed = probes.find(({ id }) => !covered.has(id));
   if (!missed) return undefined;
-  const reason = `its transaction encloses ${named(missed)}, which may write or wait, and which no race ran. Review that branch, or race a call that takes it.`;
+  const reason = `its transaction encloses ${describeCallSite(missed)}, which may write or wait, and which no race ran. Review that branch, or race a call that takes it.`;
   return { because: 'not-run', path: missed.path, line: missed.line, reason };
 }
 
-export const timeoutCaveats = ({ slow }: Enclosure): readonly string[] =>
+export const timeoutCaveats = ({ slow }: TransactionScope): readonly string[] =>
   slow
     .slice(0, 1)
     .map(
       (place) =>
-        `${named(place)} now runs in the transaction, which raises after the Repo's timeout (15 s by default). Pass \`timeout:\` if it can take longer.`,
+        `${describeCallSite(place)} now runs in the transaction, which raises after the Repo's timeout (15 s by default). Pass \`timeout:\` if it can take longer.`,
     );

@@ -20,7 +20,7 @@ export interface Edit {
   readonly afterDeadlock?: Edit;
 }
 
-export interface Rejected {
+export interface RejectedEdit {
   readonly title: string;
   /** A sentence that starts in lower case. */
   readonly reason: string;
@@ -32,7 +32,7 @@ export interface NamedPlace extends Place {
 }
 
 /** The code that an edit puts into a transaction. */
-export interface Enclosure {
+export interface TransactionScope {
   /** The edited sources that the lab runs, by path, with a coverage probe around each call that may write or block. */
   readonly texts: ReadonlyMap<string, string>;
   readonly probes: readonly (NamedPlace & { readonly id: string })[];
@@ -41,18 +41,18 @@ export interface Enclosure {
   /** Calls that may raise, throw or exit after a write, which would now be rolled back. */
   readonly undoing: readonly NamedPlace[];
   /** The edit's own `harm`, at the place of its finding. */
-  readonly harm?: Doubt;
+  readonly harm?: WithholdReason;
   /** Waits and writing loops, which may exceed the transaction's timeout. */
   readonly slow: readonly NamedPlace[];
 }
 
 /** Why an edit that passes its races is not applied, with the place of the code or of the one failing test. */
-export interface Doubt extends Place, Pick<Rejected, 'reason'> {
+export interface WithholdReason extends Place, Pick<RejectedEdit, 'reason'> {
   readonly because: 'not-run' | 'handled-failure' | 'harm' | 'test';
 }
 
 /** A candidate that reports show but `--fix` does not apply. It is also listed in `tried`. */
-export interface Withheld extends Doubt {
+export interface WithheldEdit extends WithholdReason {
   readonly edit: Edit;
 }
 
@@ -60,10 +60,10 @@ export interface Withheld extends Doubt {
  * The result of trying to fix one finding. `proof` describes the checks that ran. Apply proven edits in order of `turn`, from 0: each
  * builds on the earlier ones.
  */
-export type Fix = { readonly tried: readonly Rejected[] } & (
+export type Fix = { readonly tried: readonly RejectedEdit[] } & (
   | { readonly status: 'proven'; readonly edit: Edit; readonly proof: string; readonly turn: number }
   /** `by` is the index of the finding whose edit fixes this one too, on top of the earlier edits. */
   | { readonly status: 'cured'; readonly by: number; readonly proof: string }
   /** `stopped` is why not every edit was tried. */
-  | { readonly status: 'unproven'; readonly stopped?: string; readonly withheld?: Withheld }
+  | { readonly status: 'unproven'; readonly stopped?: string; readonly withheld?: WithheldEdit }
 );

@@ -5,14 +5,14 @@ import type { Stop } from '../../stop';
 import type { Fix } from './edit';
 
 /** The result of one pass over the findings, which are identified by index. */
-export interface Round {
+export interface ProofRound {
   readonly fixes: readonly Fix[];
   /** The findings that have their own fix, but whose code also runs through later edits, which may make that fix redundant. */
   readonly overtaken: readonly number[];
   readonly stop?: Stop;
 }
 
-const editsOf = ({ fixes }: Round): number => fixes.filter(({ status }) => status === 'proven').length;
+const countProvenEdits = ({ fixes }: ProofRound): number => fixes.filter(({ status }) => status === 'proven').length;
 
 /**
  * Runs a second round with the `overtaken` findings last, and uses it if it fixes the same findings with fewer edits. It costs as much as
@@ -20,9 +20,9 @@ const editsOf = ({ fixes }: Round): number => fixes.filter(({ status }) => statu
  */
 export async function withFewestEdits(
   order: readonly number[],
-  run: (order: readonly number[]) => Promise<Round>,
-  maySave: (order: readonly number[], first: Round) => Promise<boolean | Stop>,
-): Promise<Pick<Round, 'fixes' | 'stop'>> {
+  run: (order: readonly number[]) => Promise<ProofRound>,
+  maySave: (order: readonly number[], first: ProofRound) => Promise<boolean | Stop>,
+): Promise<Pick<ProofRound, 'fixes' | 'stop'>> {
   const first = await run(order);
   const { fixes, overtaken } = first;
   if (first.stop || overtaken.length === 0) return first;
@@ -34,5 +34,5 @@ export async function withFewestEdits(
   // The first round's proofs are complete, so return them, and report the stop only if the user interrupted.
   if (second.stop) return second.stop.why === 'interrupted' ? { fixes, stop: second.stop } : first;
   const losesFix = second.fixes.some(({ status }, index) => status === 'unproven' && fixes[index]?.status !== 'unproven');
-  return !losesFix && editsOf(second) < editsOf(first) ? second : first;
+  return !losesFix && countProvenEdits(second) < countProvenEdits(first) ? second : first;
 }

@@ -2,7 +2,7 @@
 import { Lanes } from '../lanes';
 import type { RaceReport } from '../result';
 import type { RunOptions } from '../run-scenarios';
-import { type Finished, RaceJudge, type RaceTarget } from './judge';
+import { type FinishedRun, RaceJudge, type RaceTarget } from './judge';
 import { type ProofOptions, prove } from './prove';
 import { Workbench } from './workbench';
 
@@ -11,7 +11,7 @@ export type { RaceTarget };
 /** The proofs have a time budget of their own, as long as that of the scenarios. */
 export async function fixRaces(
   targets: readonly RaceTarget[],
-  finished: Finished,
+  finished: FinishedRun,
   { signal, crashes = true, budgetMs = Number.POSITIVE_INFINITY, progress }: RunOptions & Pick<ProofOptions, 'progress'>,
 ): Promise<Pick<RaceReport, 'fixes' | 'proofMs' | 'stopped'>> {
   // Use only the lanes that are open now: one that opens later would run the unedited code.

@@ -1,5 +1,5 @@
 /** The experiments that prove the fix of a race or a crash. */
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import type { History } from '../../history/race';
 import { OutOfTime } from '../../stop';
 import { defaultLimits } from '../examine';
@@ -8,13 +8,13 @@ import type { RaceFailure, ScenarioResult } from '../result';
 import { type RunOptions, runScenarios } from '../run-scenarios';
 import { type Runner, ScenarioError } from '../runner';
 import type { Call, Scenario } from '../scenario';
-import { changeOfBehaviour, runInTurn } from './behaviour';
+import { changeOfBehaviour, runSerially } from './behaviour';
 import type { Edit } from './edit';
+import { isStuck, ObservationLog, refusesNeedlessly, type ScenarioObservations } from './observations';
 import type { Judge, ProofTarget } from './prove';
 import { Rejection } from './rejection';
-import { hasOtherCause, joined } from './second-cause';
-import { isStuck, refusesNeedlessly, type Sighting, Sightings } from './sightings';
-import type { Reach } from './tests';
+import { combineEdits, hasOtherCause } from './second-cause';
+import type { EditReach } from './tests';
 import type { Workbench } from './workbench';
 
 interface Occurrence {
@@ -33,18 +33,18 @@ export interface RaceTarget extends ProofTarget {
 }
 
 /** The completed race run on the unedited code. */
-export interface Finished {
+export interface FinishedRun {
   readonly lanes: Lanes<Runner>;
   readonly results: readonly ScenarioResult[];
-  readonly sightings: Sightings;
+  readonly sightings: ObservationLog;
 }
 
-interface Examined extends Pick<Sighting, 'mishaps' | 'refused'> {
+interface ObservedResult extends Pick<ScenarioObservations, 'mishaps' | 'refused'> {
   readonly result: ScenarioResult;
 }
 
 /** Thrown when the edit removes one cause of failure and the scenario then fails for a different one. */
-class Uncovered extends Rejection {
+class SecondCauseRejection extends Rejection {
   constructor(
     message: string,
     readonly failures: readonly RaceFailure[],
@@ -57,7 +57,7 @@ const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status =
 const sourcesOf = ({ occurrences }: RaceTarget) => [...new Set(occurrences.map(({ source }) => source))];
 
 /** Whether the call can reach the edited code. A call given as source text is assumed to. */
-const runsEdit = (call: Call, reach: Reach): boolean =>
+const runsEdit = (call: Call, reach: EditReach): boolean =>
   call.kind === 'source' || reach.runs(`${call.module}.${call.function}`) || (call.after !== undefined && reach.runs(call.after));
 
 const changesAmount = ({ evidence }: RaceFailure): boolean =>
@@ -69,15 +69,15 @@ export class RaceJudge implements Judge<RaceTarget> {
   /** Each scenario's serial runs on the unedited code, or the error message if they failed. */
   readonly #behaviour = new Map<Scenario, History | string>();
   /** Each scenario's latest result with the accepted edits applied. */
-  readonly #accepted = new Map<Scenario, Examined>();
+  readonly #accepted = new Map<Scenario, ObservedResult>();
   /** The results with the current candidate applied as well. */
-  #pending = new Map<Scenario, Examined>();
+  #pending = new Map<Scenario, ObservedResult>();
   /** Caches results by code digest and scenario id, because findings with a common cause try the same edits. */
-  readonly #judged = new Map<string, Examined>();
+  readonly #judged = new Map<string, ObservedResult>();
 
   /** `deadline` is a `performance.now()` timestamp. */
   constructor(
-    private readonly finished: Finished,
+    private readonly finished: FinishedRun,
     private readonly bench: Pick<Workbench, 'digest'>,
     private readonly options: Pick<RunOptions, 'signal' | 'crashes'> & { readonly deadline: number },
   ) {
@@ -103,7 +103,7 @@ export class RaceJudge implements Judge<RaceTarget> {
     );
   }
 
-  async cures(target: RaceTarget): Promise<readonly string[]> {
+  async verifyFix(target: RaceTarget): Promise<readonly string[]> {
     this.#pending = new Map();
     const changed = await this.#changeOfBehaviour(target);
     if (changed) throw new Rejection(changed);
@@ -118,21 +118,21 @@ export class RaceJudge implements Judge<RaceTarget> {
     });
     const uncovered = outcomes.flat();
     const failures = uncovered.map(({ failure }) => failure);
-    if (uncovered[0]) throw new Uncovered(uncovered[0].objection, failures);
+    if (uncovered[0]) throw new SecondCauseRejection(uncovered[0].objection, failures);
     return this.#describe(target, this.#pending);
   }
 
   async completionsOf(target: RaceTarget, edit: Edit, rejection: Error, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]> {
-    if (!(rejection instanceof Uncovered)) return [];
+    if (!(rejection instanceof SecondCauseRejection)) return [];
     const edited = new Map([...texts, ...edit.files.map(({ path, after }) => [path, after] as const)]);
-    return (await target.editsFor(rejection.failures, edited, true)).map((second) => joined(edit, second));
+    return (await target.editsFor(rejection.failures, edited, true)).map((second) => combineEdits(edit, second));
   }
 
-  testsThrough(reach: Reach): readonly string[] {
+  testsThrough(reach: EditReach): readonly string[] {
     return this.#through(reach).flatMap(({ scenario }) => scenario.place?.path ?? []);
   }
 
-  async sparesOthers(reach: Reach): Promise<readonly string[]> {
+  async verifyNoRegressions(reach: EditReach): Promise<readonly string[]> {
     const others = this.#through(reach).filter(
       (result) => (isJudged(result) || result.status === 'not-run') && !this.#pending.has(result.scenario),
     );
@@ -141,7 +141,7 @@ export class RaceJudge implements Judge<RaceTarget> {
       let now = await this.#examine(source, runner);
       // Retry once: the scenario may have been skipped for a transient reason, such as its time limit.
       if (!isJudged(now.result) && isJudged(source)) now = await this.#examine(source, runner);
-      const objection = worsening(this.#accepted.get(scenario), now);
+      const objection = describeRegression(this.#accepted.get(scenario), now);
       if (objection) throw new Rejection(`in another scenario, ${scenario.name}, ${objection}`);
       this.#pending.set(scenario, now);
     });
@@ -155,12 +155,12 @@ export class RaceJudge implements Judge<RaceTarget> {
     for (const [scenario, examined] of this.#pending) this.#accepted.set(scenario, examined);
   }
 
-  async isCured(target: RaceTarget): Promise<readonly string[] | undefined> {
+  async proofIfAlreadyFixed(target: RaceTarget): Promise<readonly string[] | undefined> {
     if (sourcesOf(target).some((source) => this.#objection(target, source, this.#accepted))) return undefined;
     return (await this.#changeOfBehaviour(target)) ? undefined : this.#describe(target, this.#accepted);
   }
 
-  liesWithin(target: RaceTarget, reaches: readonly Reach[]): boolean {
+  liesWithin(target: RaceTarget, reaches: readonly EditReach[]): boolean {
     // The call graph over-approximates, especially through schemas, so consider only edits to files on the failures' stacks.
     const calls = target.occurrences.flatMap(({ failure }) => failure.evidence?.calls ?? []);
     const files = new Set(calls.flatMap(({ steps }) => steps.flatMap(({ stack }) => stack.map(({ path }) => path))));
@@ -168,7 +168,7 @@ export class RaceJudge implements Judge<RaceTarget> {
     return sourcesOf(target).every(({ scenario: { a, b } }) => [a, b].every((call) => near.some((reach) => runsEdit(call, reach))));
   }
 
-  #through(reach: Reach): readonly ScenarioResult[] {
+  #through(reach: EditReach): readonly ScenarioResult[] {
     const { results, sightings } = this.finished;
     return results.filter(
       ({ scenario }) =>
@@ -182,7 +182,7 @@ export class RaceJudge implements Judge<RaceTarget> {
    * Returns why one of the finding's scenarios does not count as fixed. Only its unrelated earlier failures may remain: even a new `info`
    * failure rejects the edit.
    */
-  #objection({ occurrences }: RaceTarget, source: ScenarioResult, known: ReadonlyMap<Scenario, Examined>): string | undefined {
+  #objection({ occurrences }: RaceTarget, source: ScenarioResult, known: ReadonlyMap<Scenario, ObservedResult>): string | undefined {
     const former = this.finished.sightings.of(source.scenario);
     const now = known.get(source.scenario) ?? { result: source, ...former };
     const { result } = now;
@@ -199,12 +199,12 @@ export class RaceJudge implements Judge<RaceTarget> {
     return isJudged(result) ? undefined : `the scenario can no longer be judged: ${result.reason}`;
   }
 
-  #describe(target: RaceTarget, known: ReadonlyMap<Scenario, Examined>): readonly string[] {
+  #describe(target: RaceTarget, known: ReadonlyMap<Scenario, ObservedResult>): readonly string[] {
     const results = sourcesOf(target).flatMap(({ scenario }) => known.get(scenario)?.result ?? []);
     const sum = (amountOf: (result: ScenarioResult) => number) => results.reduce((total, result) => total + amountOf(result), 0);
     const subject = results.length === 1 ? 'the race passes' : `its ${results.length} scenarios pass`;
     const points = sum(({ crashes = 0 }) => crashes);
-    const crashing = points > 0 ? `the call survives ${counted(points, 'crash point')}` : 'the call can no longer die halfway';
+    const crashing = points > 0 ? `the call survives ${countWithNoun(points, 'crash point')}` : 'the call can no longer die halfway';
     return [
       target.occurrences[0]?.failure.isRetry ? crashing : `${subject} in all ${sum(({ schedules }) => schedules)} orders`,
       'each call alone answers and writes as before',
@@ -225,13 +225,13 @@ export class RaceJudge implements Judge<RaceTarget> {
     const beforeRun = () => {
       if (performance.now() > this.options.deadline) throw new OutOfTime();
     };
-    return runInTurn(runner, scenario, rounds, beforeRun).catch((error) => {
+    return runSerially(runner, scenario, rounds, beforeRun).catch((error) => {
       if (error instanceof ScenarioError) return error.message;
       throw error;
     });
   }
 
-  async #examine(source: ScenarioResult, runner: Runner): Promise<Examined> {
+  async #examine(source: ScenarioResult, runner: Runner): Promise<ObservedResult> {
     const key = `${this.bench.digest} ${source.scenario.id}`;
     const examined = this.#judged.get(key) ?? (await this.#race(source, runner));
     if (isJudged(examined.result)) this.#judged.set(key, examined);
@@ -239,12 +239,12 @@ export class RaceJudge implements Judge<RaceTarget> {
   }
 
   /** Reruns a scenario with at least as many context switches as before, and with higher limits for the steps that a transaction adds. */
-  async #race({ scenario, switches }: ScenarioResult, runner: Runner): Promise<Examined> {
+  async #race({ scenario, switches }: ScenarioResult, runner: Runner): Promise<ObservedResult> {
     const { steps, schedules, scenarioMs } = { ...defaultLimits, ...scenario.limits };
     // Allow more time too: a scenario can fail after only some of its schedules, but must run all of them to pass.
     const limits = { ...scenario.limits, steps: 2 * steps, schedules: 2 * schedules, ...(scenarioMs && { scenarioMs: 4 * scenarioMs }) };
-    const run = async (wanted: Scenario): Promise<Examined> => {
-      const sightings = new Sightings();
+    const run = async (wanted: Scenario): Promise<ObservedResult> => {
+      const sightings = new ObservationLog();
       const options = { ...this.options, budgetMs: this.options.deadline - performance.now() };
       const { results, stopped } = await runScenarios(new Lanes(runner), [wanted], sightings.watch.bind(sightings), options);
       runner.lab.signal.throwIfAborted();
@@ -262,7 +262,7 @@ export class RaceJudge implements Judge<RaceTarget> {
  * Describes a regression in a scenario that the edit was not made for. A different exception does not count, as when a deleted row is now
  * reloaded.
  */
-function worsening(before: Examined | undefined, { result, mishaps }: Examined): string | undefined {
+function describeRegression(before: ObservedResult | undefined, { result, mishaps }: ObservedResult): string | undefined {
   const hasRun = before !== undefined && isJudged(before.result);
   const harmful = (failures: readonly RaceFailure[]) => failures.filter(({ severity }) => severity !== 'info');
   const former = harmful(before?.result.failures ?? []);

@@ -4,27 +4,28 @@
  */
 import { LabError } from '../../error';
 import { OutOfTime, type Stop, stopOf } from '../../stop';
-import { doubtOf, timeoutCaveats } from './doubts';
-import type { Edit, Enclosure, Fix, Rejected, Withheld } from './edit';
-import { type Round, withFewestEdits } from './fewest';
-import { brief, Rejection } from './rejection';
-import { joined } from './second-cause';
-import { deadlock } from './sightings';
-import { type Reach, Tests } from './tests';
+import { timeoutCaveats, withholdReasonOf } from './doubts';
+import type { Edit, Fix, RejectedEdit, TransactionScope, WithheldEdit } from './edit';
+import { type ProofRound, withFewestEdits } from './fewest';
+import { deadlockText } from './observations';
+import { oneLineError, Rejection } from './rejection';
+import { combineEdits } from './second-cause';
+import { type EditReach, EditTestRunner } from './tests';
 import type { Workbench } from './workbench';
 
 export interface ProofTarget {
   /** The finding's location, for messages. */
   readonly name: string;
   /** Analyses the code that `edit` wraps in a transaction. `texts` are the sources with the accepted edits applied. */
-  enclosureOf?(edit: Edit, texts: ReadonlyMap<string, string>): Promise<Enclosure>;
+  enclosureOf?(edit: Edit, texts: ReadonlyMap<string, string>): Promise<TransactionScope>;
 }
 
-type Proven = Omit<Extract<Fix, { status: 'proven' }>, 'status' | 'tried'>;
+type ProvenEdit = Omit<Extract<Fix, { status: 'proven' }>, 'status' | 'tried'>;
 
-const nothingEnclosed: Enclosure = { texts: new Map(), probes: [], aborting: [], undoing: [], slow: [] };
+const emptyTransactionScope: TransactionScope = { texts: new Map(), probes: [], aborting: [], undoing: [], slow: [] };
 
-const unreadable = (error: unknown): Promise<never> => Promise.reject(new Rejection(`Netsplit cannot tell what it encloses: ${error}`));
+const rejectAsUnanalysable = (error: unknown): Promise<never> =>
+  Promise.reject(new Rejection(`Netsplit cannot tell what it encloses: ${error}`));
 
 /** Checks candidates for one kind of finding. A check returns phrases for the proof text, or throws a `Rejection`. */
 export interface Judge<Target> {
@@ -33,19 +34,19 @@ export interface Judge<Target> {
   /** Returns candidate edits, best first. `texts` are the sources with the accepted edits applied. */
   editsFor(target: Target, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
   /** The first check after a candidate is applied: the finding is gone, and the code otherwise behaves as before. */
-  cures(target: Target): Promise<readonly string[]>;
+  verifyFix(target: Target): Promise<readonly string[]>;
   /** If `verifyFix` rejected `edit` because of a second cause, returns `edit` combined with each candidate for that cause. */
   completionsOf?(target: Target, edit: Edit, rejection: Error, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
   /** Returns the test files that were observed to run the edited code, which the call graph may miss. */
-  testsThrough(reach: Reach): readonly string[];
+  testsThrough(reach: EditReach): readonly string[];
   /** Checks that nothing else that the edit can affect gets worse. */
-  sparesOthers(reach: Reach): Promise<readonly string[]>;
+  verifyNoRegressions(reach: EditReach): Promise<readonly string[]>;
   /** Keeps the current candidate, so that later checks build on its results. */
   accept(): void;
   /** Returns the proof phrases if the accepted edits have fixed this finding too, otherwise `undefined`. */
-  isCured(target: Target): Promise<readonly string[] | undefined>;
+  proofIfAlreadyFixed(target: Target): Promise<readonly string[] | undefined>;
   /** Whether every call involved in the finding reaches one of these edits. */
-  liesWithin(target: Target, reaches: readonly Reach[]): boolean;
+  liesWithin(target: Target, reaches: readonly EditReach[]): boolean;
   /** Forgets all accepted edits. */
   reset(): void;
 }
@@ -65,8 +66,8 @@ export function prove<Target extends ProofTarget>(
   bench: Workbench,
   judge: Judge<Target>,
   options: ProofOptions,
-): Promise<Pick<Round, 'fixes' | 'stop'>> {
-  const tests = new Tests(bench, options);
+): Promise<Pick<ProofRound, 'fixes' | 'stop'>> {
+  const tests = new EditTestRunner(bench, options);
   return withFewestEdits(
     [...targets.keys()],
     (order) => proveInOrder(targets, order, { bench, judge, tests }, options),
@@ -77,7 +78,7 @@ export function prove<Target extends ProofTarget>(
 interface Tools<Target> {
   readonly bench: Workbench;
   readonly judge: Judge<Target>;
-  readonly tests: Tests;
+  readonly tests: EditTestRunner;
 }
 
 /**
@@ -87,7 +88,7 @@ interface Tools<Target> {
 async function hasNeedlessEdit<Target extends ProofTarget>(
   targets: readonly Target[],
   order: readonly number[],
-  { fixes, overtaken }: Round,
+  { fixes, overtaken }: ProofRound,
   { bench, judge }: Tools<Target>,
   { signal, progress }: ProofOptions,
 ): Promise<boolean | Stop> {
@@ -102,12 +103,12 @@ async function hasNeedlessEdit<Target extends ProofTarget>(
         progress?.(`Trying whether the other edits fix ${target.name} too`);
         await bench.reset();
         await bench.apply(all);
-        if (await judge.cures(target).catch(isRejected)) return true;
+        if (await judge.verifyFix(target).catch(isRejected)) return true;
       }
       if (index === order.at(-1)) break;
       const edits = await judge.editsFor(target, new Map(all.files.map(({ path, after }) => [path, after])));
       const same = edits.flatMap((edit) => [edit, edit.afterDeadlock]).find((edit) => edit?.title === fix.edit.title) ?? edits[0];
-      if (same) all = joined(all, same);
+      if (same) all = combineEdits(all, same);
     }
     return false;
   } catch (error) {
@@ -121,29 +122,33 @@ async function proveInOrder<Target extends ProofTarget>(
   order: readonly number[],
   { bench, judge, tests }: Tools<Target>,
   { signal, deadline, progress }: ProofOptions,
-): Promise<Round> {
-  const reaches: Reach[] = [];
-  const withheld = new Map<Target, Withheld>();
-  const entries = targets.map((target) => ({ target, tried: [] as Rejected[], isDone: false, fix: undefined as Fix | undefined }));
+): Promise<ProofRound> {
+  const reaches: EditReach[] = [];
+  const withheld = new Map<Target, WithheldEdit>();
+  const entries = targets.map((target) => ({ target, tried: [] as RejectedEdit[], isDone: false, fix: undefined as Fix | undefined }));
 
   /**
    * Applies and checks one candidate. `hasFallback` means that a withheld edit already exists to show, so another doubtful one is rejected
    * before the tests run.
    */
-  async function attempt(target: Target, edit: Edit, hasFallback: boolean): Promise<Proven | Withheld | LabError> {
+  async function attempt(target: Target, edit: Edit, hasFallback: boolean): Promise<ProvenEdit | WithheldEdit | LabError> {
     try {
-      const enclosure = (await target.enclosureOf?.(edit, bench.texts).catch(unreadable)) ?? nothingEnclosed;
+      const enclosure = (await target.enclosureOf?.(edit, bench.texts).catch(rejectAsUnanalysable)) ?? emptyTransactionScope;
       const apply = () => bench.apply(edit, enclosure.texts);
       const warnings = await apply();
-      const own = await judge.cures(target);
+      const own = await judge.verifyFix(target);
       const reach = await tests.reachOf(edit, (affected) => judge.testsThrough(affected));
       progress?.('Racing the other scenarios through the edit');
-      const others = await judge.sparesOthers(reach);
-      const uncovered = doubtOf(enclosure, await bench.covered(enclosure));
+      const others = await judge.verifyNoRegressions(reach);
+      const uncovered = withholdReasonOf(enclosure, await bench.covered(enclosure));
       if (uncovered && hasFallback) throw new Rejection(uncovered.reason);
       const { ran, failing } = await tests.compare(reach.tests, apply);
       if (uncovered && failing) throw new Rejection(failing.reason);
-      const caveats = [...edit.caveats, ...timeoutCaveats(enclosure), ...warnings.map((text) => `The compiler warns: ${brief(text)}`)];
+      const caveats = [
+        ...edit.caveats,
+        ...timeoutCaveats(enclosure),
+        ...warnings.map((text) => `The compiler warns: ${oneLineError(text)}`),
+      ];
       const doubt = uncovered ?? failing;
       if (doubt) {
         await bench.revert();
@@ -183,8 +188,8 @@ async function proveInOrder<Target extends ProofTarget>(
         progress?.(`Trying a fix for ${target.name}: ${edit.title}`);
         const result = await attempt(target, edit, withheld.get(target)?.because === 'not-run');
         if (result instanceof LabError) {
-          tried.push({ title: edit.title, reason: brief(result.message) });
-          if (afterDeadlock && result.message.includes(deadlock)) edits.splice(at + 1, 0, afterDeadlock);
+          tried.push({ title: edit.title, reason: oneLineError(result.message) });
+          if (afterDeadlock && result.message.includes(deadlockText)) edits.splice(at + 1, 0, afterDeadlock);
           // Queue combined edits only once per finding, and last: a single sufficient edit is better.
           if (completions.length === 0) {
             completions = (await judge.completionsOf?.(target, edit, result, bench.texts)) ?? [];
@@ -200,7 +205,7 @@ async function proveInOrder<Target extends ProofTarget>(
         }
         entry.fix = { status: 'proven', ...result, tried };
         for (const other of entries.filter(({ fix }) => !fix)) {
-          const ran = await judge.isCured(other.target);
+          const ran = await judge.proofIfAlreadyFixed(other.target);
           if (ran) other.fix = { status: 'cured', by: index, proof: sentence(ran), tried: other.tried };
         }
         break;
@@ -208,7 +213,7 @@ async function proveInOrder<Target extends ProofTarget>(
       entry.isDone = true;
     }
   } catch (error) {
-    stop = stopOf(error, signal) ?? (error instanceof LabError ? { why: 'error', message: brief(error.message) } : undefined);
+    stop = stopOf(error, signal) ?? (error instanceof LabError ? { why: 'error', message: oneLineError(error.message) } : undefined);
     if (!stop) throw error;
   }
   const fixes = entries.map(({ target, fix, tried, isDone }): Fix => {

@@ -1,9 +1,9 @@
 /** Why an edit is not proven. */
 import { mask } from '../../../core/text/mask';
-import { shortened } from '../../../core/text/words';
+import { truncateLine } from '../../../core/text/words';
 import { LabError } from '../../error';
 
 export class Rejection extends LabError {}
 
 /** Shortens an error message to one line, with secrets masked. */
-export const brief = (message: string): string => shortened(mask(message).replace(/\s+/g, ' ').trim(), 400);
+export const oneLineError = (message: string): string => truncateLine(mask(message).replace(/\s+/g, ' ').trim(), 400);

@@ -1,5 +1,5 @@
 /** One race can hide another: once both calls get the same list, both add the same item to it. The two edits are then proven as one. */
-import { continued } from '../../../core/text/words';
+import { lowercaseFirst } from '../../../core/text/words';
 import type { RaceFailure } from '../result';
 import type { Edit } from './edit';
 
@@ -13,14 +13,14 @@ export function hasOtherCause(left: Pick<RaceFailure, 'evidence'>, former: reado
 }
 
 /** Combines two edits into one. `second` must be based on the output of `first`. */
-export function joined(first: Edit, second: Edit): Edit {
+export function combineEdits(first: Edit, second: Edit): Edit {
   const files = new Map(first.files.map((file) => [file.path, file]));
   for (const file of second.files) files.set(file.path, { ...(files.get(file.path) ?? file), after: file.after });
   return {
-    title: `${first.title}; for the race that this uncovers, ${continued(second.title)}`,
+    title: `${first.title}; for the race that this uncovers, ${lowercaseFirst(second.title)}`,
     caveats: [...new Set([...first.caveats, ...second.caveats])],
     ...((first.harm ?? second.harm) && { harm: first.harm ?? second.harm }),
     files: [...files.values()],
-    ...(second.afterDeadlock && { afterDeadlock: joined(first, second.afterDeadlock) }),
+    ...(second.afterDeadlock && { afterDeadlock: combineEdits(first, second.afterDeadlock) }),
   };
 }

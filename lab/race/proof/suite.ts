@@ -22,7 +22,7 @@ interface SuiteOptions {
 const testFinished = event<TestResult>('test_finished');
 
 /** The longest delay that `setTimeout` accepts. */
-const mostMs = 2 ** 31 - 1;
+const maxTimeoutMs = 2 ** 31 - 1;
 
 /** Skipped and excluded tests have no result. Throws a `Rejection` if the suite does not get to its end. */
 export async function runSuite(lab: Lab, { args, deadline, beforeGuard }: SuiteOptions): Promise<readonly TestResult[]> {
@@ -41,7 +41,7 @@ export async function runSuite(lab: Lab, { args, deadline, beforeGuard }: SuiteO
           isLate = true;
           void vm.stop();
         };
-        timer = setTimeout(stop, Math.min(Math.max(deadline - performance.now(), 0), mostMs));
+        timer = setTimeout(stop, Math.min(Math.max(deadline - performance.now(), 0), maxTimeoutMs));
       },
       afterTests: async () => {
         isFinished = true;
@@ -51,8 +51,8 @@ export async function runSuite(lab: Lab, { args, deadline, beforeGuard }: SuiteO
     .finally(() => clearTimeout(timer));
   if (isFinished) return results;
   if (isLate) throw new OutOfTime();
-  throw stoppedEarly(output);
+  throw suiteAbortedError(output);
 }
 
-export const stoppedEarly = (output: string) =>
+export const suiteAbortedError = (output: string) =>
   new Rejection(`mix test stops before the end of the tests: ${/^\*\* .*/m.exec(output)?.[0] ?? output.trim().split('\n').at(-1)}`);

@@ -1,17 +1,17 @@
 /** Runs the tests that can reach an edit. Failing tests are rerun without the edit, to see whether they already failed. */
-import { counted } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import { request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
 import type { ProjectCode, SourceFile } from '../from-tests/changed/code';
 import { Impact } from '../from-tests/changed/impact';
-import { describe, placesOf } from '../from-tests/changed/selection';
-import type { Doubt, Edit, EditedFile } from './edit';
+import { describeProjectCode, projectDirectoriesOf } from '../from-tests/changed/selection';
+import type { Edit, EditedFile, WithholdReason } from './edit';
 import { Rejection } from './rejection';
-import { runSuite, stoppedEarly, type TestResult } from './suite';
+import { runSuite, suiteAbortedError, type TestResult } from './suite';
 import { isMigration, type Workbench } from './workbench';
 
 /** The code and tables that an edit can affect. */
-export interface Reach {
+export interface EditReach {
   /** The edited modules' files. */
   readonly paths: readonly string[];
   /** Whether a function such as `Shop.buy` can run edited code. */
@@ -20,9 +20,9 @@ export interface Reach {
   migrates(table: string): boolean;
 }
 
-const read = request<{ files: readonly { path: string; text: string }[] }, readonly SourceFile[]>('Netsplit.Reach', 'read');
+const parseSourceFiles = request<{ files: readonly { path: string; text: string }[] }, readonly SourceFile[]>('Netsplit.Reach', 'read');
 
-export class Tests {
+export class EditTestRunner {
   /** Whether each test passes with the accepted edits, by test id. */
   readonly #known = new Map<string, boolean>();
   #latest: readonly TestResult[] = [];
@@ -40,25 +40,25 @@ export class Tests {
   readCode(): Promise<ProjectCode> {
     let code: ProjectCode | undefined;
     const beforeGuard = async (vm: Vm) => {
-      code = await vm.call(describe, { former: [] });
+      code = await vm.call(describeProjectCode, { former: [] });
     };
     this.#code ??= this.bench.lab
       .mixTest({ args: () => undefined, beforeGuard })
-      .then(({ output }) => code ?? Promise.reject(stoppedEarly(output)));
+      .then(({ output }) => code ?? Promise.reject(suiteAbortedError(output)));
     return this.#code;
   }
 
   /**
    * Computes what `edit` can affect, and which test files to run. `seen` returns test files that were observed to run the affected code.
    */
-  async reachOf(edit: Edit, seen: (reach: Reach) => readonly string[]): Promise<Reach & { readonly tests: readonly string[] }> {
+  async reachOf(edit: Edit, seen: (reach: EditReach) => readonly string[]): Promise<EditReach & { readonly tests: readonly string[] }> {
     const migrations = edit.files.filter(isMigration);
     const sources = edit.files.filter((file) => !isMigration(file));
     const code = await this.#codeWith(sources);
     const changed = sources.map(({ path }) => ({ path, namedBy: [] }));
-    const impact = new Impact(code, changed, placesOf(this.bench.lab.project));
+    const impact = new Impact(code, changed, projectDirectoriesOf(this.bench.lab.project));
     const words = new Set(migrations.flatMap(({ after }) => after.match(/\w+/g) ?? []));
-    const reach: Reach = {
+    const reach: EditReach = {
       paths: sources.map(({ path }) => path),
       runs: (name) => impact.reaches(name),
       migrates: (table) => words.has(table.replace(/^.*[.:]/, '')),
@@ -72,7 +72,10 @@ export class Tests {
    * Runs `files` with the pending edit. One newly failing test is returned as `failing`; several throw a `Rejection`. `ran` is a phrase for
    * the proof text. Unless a test is `failing`, the edit is still applied afterwards.
    */
-  async compare(files: readonly string[], applyAgain: () => Promise<unknown>): Promise<{ readonly ran: string; readonly failing?: Doubt }> {
+  async compare(
+    files: readonly string[],
+    applyAgain: () => Promise<unknown>,
+  ): Promise<{ readonly ran: string; readonly failing?: WithholdReason }> {
     const results = await this.#resultsOf(files, 'with');
     const failed = results.filter(({ passed }) => !passed);
     const unknown = failed.filter(({ id }) => !this.#known.has(id));
@@ -105,8 +108,8 @@ export class Tests {
    */
   async #codeWith(edited: readonly EditedFile[]): Promise<ProjectCode> {
     const code = await this.readCode();
-    const present = await this.bench.node.call(read, { files: [...this.bench.texts].map(([path, text]) => ({ path, text })) });
-    const former = await this.bench.node.call(read, { files: edited.map(({ path, after }) => ({ path, text: after })) });
+    const present = await this.bench.node.call(parseSourceFiles, { files: [...this.bench.texts].map(([path, text]) => ({ path, text })) });
+    const former = await this.bench.node.call(parseSourceFiles, { files: edited.map(({ path, after }) => ({ path, text: after })) });
     return { ...code, files: code.files.map((file) => present.find(({ path }) => path === file.path) ?? file), former };
   }
 
@@ -114,7 +117,7 @@ export class Tests {
     const key = JSON.stringify([this.bench.digest, files]);
     const known = files.length === 0 ? [] : this.#results.get(key);
     if (known) return known;
-    this.options.progress?.(`Running ${counted(files.length, 'test file')} ${edit} the edit`);
+    this.options.progress?.(`Running ${countWithNoun(files.length, 'test file')} ${edit} the edit`);
     const results = await this.#run(files);
     this.#results.set(key, results);
     return results;
@@ -130,6 +133,6 @@ export class Tests {
 
 function describeTests(passed: number, failed: number): string {
   if (passed + failed === 0) return 'no test reaches the edit';
-  const passing = `${counted(passed, 'test')} ${passed === 1 ? 'passes' : 'pass'}`;
+  const passing = `${countWithNoun(passed, 'test')} ${passed === 1 ? 'passes' : 'pass'}`;
   return failed > 0 ? `${passing}, and ${failed} ${failed === 1 ? 'fails' : 'fail'} as before` : passing;
 }

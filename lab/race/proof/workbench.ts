@@ -8,32 +8,32 @@ import { entriesOf, remove } from '../../nodes/directories';
 import type { LabNode } from '../../nodes/node';
 import { request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
-import type { Edit, EditedFile, Enclosure } from './edit';
+import type { Edit, EditedFile, TransactionScope } from './edit';
 import { Rejection } from './rejection';
 
 /** Nodes with their own scratch databases. */
-export interface Site {
+export interface EditTargetNodes {
   readonly lab: Lab;
   readonly nodes: readonly [LabNode, ...LabNode[]];
   /** Stops the application until the next experiment starts it. */
   stop(): Promise<void>;
 }
 
-interface Compiled {
+interface CompiledFile {
   /** `beam` is the module's bytecode, and `paused` the version with pause points. Both are base64. */
   readonly modules: readonly { readonly name: string; readonly beam: string; readonly paused: string }[];
   readonly warnings: readonly string[];
 }
 
-const compile = request<{ file: string; text: string }, { replaced: readonly string[] } & (Compiled | { error: string })>(
+const compile = request<{ file: string; text: string }, { replaced: readonly string[] } & (CompiledFile | { error: string })>(
   'Netsplit.Edit',
   'compile',
 );
 export const loadEdited = request<{ directory: string; modules: readonly string[]; pauses: boolean }, null>('Netsplit.Edit', 'load');
-const covered = request<{ ids: readonly string[] }, readonly string[]>('Netsplit.Race.Covered', 'among');
+const listCoveredProbes = request<{ ids: readonly string[] }, readonly string[]>('Netsplit.Race.Covered', 'among');
 
 /** The compiled edited files, by path. */
-type Version = ReadonlyMap<string, Compiled>;
+type CompiledFiles = ReadonlyMap<string, CompiledFile>;
 
 export const isMigration = ({ path: file, before }: EditedFile): boolean => before === undefined && /(?:^|\/)\d+_[^/]*\.exs$/.test(file);
 
@@ -44,17 +44,17 @@ export class Workbench {
   /** The node that compiles. */
   readonly node: LabNode;
   readonly #directory: string;
-  #accepted: Version = new Map();
-  #present: Version = new Map();
+  #accepted: CompiledFiles = new Map();
+  #present: CompiledFiles = new Map();
   readonly #reverts: (() => Promise<void>)[] = [];
   readonly #acceptedReverts: (() => Promise<void>)[] = [];
   /** The modules that may differ from those of the build. */
   readonly #touched = new Set<string>();
   /** Caches compilation by path and text. */
-  readonly #compiled = new Map<string, Compiled>();
+  readonly #compiled = new Map<string, CompiledFile>();
   #pending: readonly EditedFile[] = [];
 
-  constructor(private readonly sites: readonly [Site, ...Site[]]) {
+  constructor(private readonly sites: readonly [EditTargetNodes, ...EditTargetNodes[]]) {
     this.lab = sites[0].lab;
     this.node = sites[0].nodes[0];
     this.#directory = path.join(this.lab.directory, 'edited');
@@ -80,13 +80,13 @@ export class Workbench {
    * `probed` holds versions of files with coverage probes, which run instead. If one does not compile, it is ignored and its probes never
    * fire.
    */
-  async apply({ files }: Edit, probed: Enclosure['texts'] = new Map()): Promise<readonly string[]> {
+  async apply({ files }: Edit, probed: TransactionScope['texts'] = new Map()): Promise<readonly string[]> {
     for (const file of files) this.#check(file);
     await this.stop();
     const version = new Map(this.#accepted);
     const warnings: string[] = [];
     this.#pending = files;
-    const withProbes = new Map<string, Compiled>();
+    const withProbes = new Map<string, CompiledFile>();
     for (const [file, text] of probed) {
       const compiled = await this.#compile(file, text).catch((error) => (error instanceof Rejection ? undefined : Promise.reject(error)));
       if (compiled) withProbes.set(file, compiled);
@@ -109,9 +109,11 @@ export class Workbench {
   }
 
   /** Returns the ids of the coverage probes that have run on any node. */
-  async covered({ probes }: Enclosure): Promise<ReadonlySet<string>> {
+  async covered({ probes }: TransactionScope): Promise<ReadonlySet<string>> {
     const ids = probes.map(({ id }) => id);
-    return new Set((await Promise.all(this.sites.flatMap(({ nodes }) => nodes.map((node) => node.call(covered, { ids }))))).flat());
+    return new Set(
+      (await Promise.all(this.sites.flatMap(({ nodes }) => nodes.map((node) => node.call(listCoveredProbes, { ids }))))).flat(),
+    );
   }
 
   accept({ files }: Edit): void {
@@ -156,7 +158,7 @@ export class Workbench {
       throw new Rejection(`the lab cannot try an edit of ${file.path}, which is neither a compiled module nor a new migration.`);
   }
 
-  async #compile(file: string, text: string): Promise<Compiled> {
+  async #compile(file: string, text: string): Promise<CompiledFile> {
     const key = `${file}\n${text}`;
     const known = this.#compiled.get(key);
     if (known) return known;
@@ -168,7 +170,7 @@ export class Workbench {
     return reply;
   }
 
-  async #install(version: Version): Promise<void> {
+  async #install(version: CompiledFiles): Promise<void> {
     const directory = this.#directory;
     for (const name of entriesOf(directory)) remove(path.join(directory, name));
     for (const { name, beam, paused } of [...version.values()].flatMap(({ modules }) => modules)) {

@@ -24,7 +24,7 @@ export function templateDrafts(root: string): readonly Draft[] {
     const prefix = prefixOf(file);
     const recipe = recipeOf(file, text);
     const setup = [...texts]
-      .filter(([other, otherText]) => other !== file && /config|migration/.test(other) && recipe && uses(recipe, otherText))
+      .filter(([other, otherText]) => other !== file && /config|migration/.test(other) && recipe && usesTemplate(recipe, otherText))
       .map(([other]) => `\`${prefixOf(other)}\``);
     const summary = summaryOf(file, text);
     const isTopology = text.includes('config :libcluster');
@@ -59,7 +59,7 @@ export function templateCode(root: string, file: string): string {
 
   const others = (recipeOf(file, text)?.pieces ?? []).filter(([target]) => target.startsWith('lib/')).map(([, other]) => other);
   const included = new Set(file.endsWith('.ex') ? [text] : []);
-  for (const one of included) for (const other of others) if (namesIn(one).includes(moduleOf(other) ?? '')) included.add(other);
+  for (const one of included) for (const other of others) if (referencedModules(one).includes(moduleOf(other) ?? '')) included.add(other);
   return included.size > 1 ? withTabStops([...included].join('\n'), 'MyApp.Thing') : withTabStops(text, own);
 }
 
@@ -85,12 +85,12 @@ function moduleOf(text: string): string | undefined {
 }
 
 /** The sample modules that code refers to, outside documentation and comments. */
-function namesIn(text: string): readonly string[] {
+function referencedModules(text: string): readonly string[] {
   const code = text.replaceAll('__MODULE__.', `${moduleOf(text)}.`);
   return code.replace(/"""[\s\S]*?"""|^\s*(?:#|@doc ).*/gm, '').match(/MyApp(?:\.[A-Z]\w*)+/g) ?? [];
 }
 
-function uses(recipe: Recipe, text: string): boolean {
+function usesTemplate(recipe: Recipe, text: string): boolean {
   return recipe.pieces.some(([, template]) => template === text);
 }
 
@@ -100,7 +100,7 @@ function recipeOf(file: string, text: string): Recipe | undefined {
   return [...options.filter(([option]) => option === path.dirname(file)), ...options]
     .flatMap(([, byKind]) => Object.values(byKind).reverse())
     .filter((recipe) => typeof recipe !== 'string')
-    .find((recipe) => uses(recipe, text));
+    .find((recipe) => usesTemplate(recipe, text));
 }
 
 /** Derives a snippet prefix from a path, dropping a repeated last word: `postgres-lock/lock.ex` gives `postgres-lock`. */

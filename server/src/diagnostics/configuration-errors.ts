@@ -9,7 +9,7 @@ import type { ConfigurationFile } from '../../../core/workspace/configurations';
 import { pathWithin } from '../../../core/workspace/places';
 import * as convert from '../document/to-protocol';
 import type { Files } from '../files/open-files';
-import { guard } from '../protocol/logged-failures';
+import { logRejection } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 
 export function createConfigurationErrors(connection: Connection, files: Files) {
@@ -23,7 +23,7 @@ export function createConfigurationErrors(connection: Connection, files: Files) 
     if ((published.get(file) ?? '[]') === json) return;
     published.set(file, json);
     const uri = files.document(file)?.uri ?? uriOf(file).toString();
-    guard(connection, 'Publishing', connection.sendDiagnostics({ uri, diagnostics: errors }));
+    logRejection(connection, 'Publishing', connection.sendDiagnostics({ uri, diagnostics: errors }));
   }
 
   return {
@@ -39,7 +39,7 @@ function baselineErrors({ baseline, text, errors }: ConfigurationFile): readonly
   const root = parseTree(text);
   const node = root && findNodeAtLocation(root, ['baseline']);
   if (!node) return [];
-  const remedy = `To write it, run “Netsplit: Write a Baseline” in VS Code, or \`netsplit check --write-baseline ${node.value}\` in this folder.`;
-  const message = `The baseline ${baseline.problem}: ${baseline.reason}. All findings are shown. ${remedy}`;
+  const advice = `To write it, run “Netsplit: Write a Baseline” in VS Code, or \`netsplit check --write-baseline ${node.value}\` in this folder.`;
+  const message = `The baseline ${baseline.problem}: ${baseline.reason}. All findings are shown. ${advice}`;
   return [{ message, range: { start: node.offset, end: node.offset + node.length } }];
 }

@@ -2,20 +2,20 @@
 import type { DocumentDiagnosticParams, DocumentDiagnosticReport } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { BaselineParams } from '../../../core/workspace/protocol';
-import type { Support } from '../protocol/client-capabilities';
-import { guard } from '../protocol/logged-failures';
+import type { ClientSupport } from '../protocol/client-capabilities';
+import { logRejection } from '../protocol/logged-failures';
 import type { Settings } from '../protocol/settings';
 import { createReports } from './result-ids';
 import { createWorkspaceDiagnostics, type WorkspaceDiagnostics, type WorkspaceOptions } from './workspace';
 
 /** The delay before linting a changed document, so that a burst of changes is linted once. */
-const pause = 100;
+const debounceMs = 100;
 
 /** Milliseconds without a change after which the other open documents are linted again. */
-const longPause = 500;
+const typingPauseMs = 500;
 
 /** A document with more characters gets a quick lint during typing, and a full one when typing pauses. */
-const longText = 30_000;
+const quickLintThreshold = 30_000;
 
 export interface Diagnostics {
   pull(params: DocumentDiagnosticParams & BaselineParams): Promise<DocumentDiagnosticReport>;
@@ -33,7 +33,7 @@ export interface Diagnostics {
 }
 
 export interface DiagnosticsOptions extends WorkspaceOptions {
-  readonly support: Support;
+  readonly support: ClientSupport;
   settingsOf(uri: string): Promise<Settings>;
 }
 
@@ -53,11 +53,12 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
   const isDirty = (document: TextDocument): boolean => clean.get(document.uri) !== document.version;
 
   /** The documents whose last lint was a quick one, and which still need a full one. */
-  const hurried = new WeakSet<TextDocument>();
+  const quickLinted = new WeakSet<TextDocument>();
 
   function effortFor(document: TextDocument): 'quick' | undefined {
-    const isQuick = edited.has(document) && isDirty(document) && document.getText().length > longText && (!support.pull || support.refresh);
-    hurried[isQuick ? 'add' : 'delete'](document);
+    const isQuick =
+      edited.has(document) && isDirty(document) && document.getText().length > quickLintThreshold && (!support.pull || support.refresh);
+    quickLinted[isQuick ? 'add' : 'delete'](document);
     return isQuick ? 'quick' : undefined;
   }
 
@@ -67,7 +68,7 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
       uri,
       setTimeout(() => {
         timers.delete(uri);
-        guard(connection, `Publishing the diagnostics of ${uri}`, publish(uri));
+        logRejection(connection, `Publishing the diagnostics of ${uri}`, publish(uri));
       }, delay),
     );
   }
@@ -127,13 +128,14 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
 
   function lintOpenDocuments(except?: TextDocument): void {
     if (!support.pull) for (const { uri } of documents.all().filter((other) => other !== except)) schedule(uri, 0);
-    else if (support.refresh) guard(connection, 'Asking the client to refresh its diagnostics', connection.languages.diagnostics.refresh());
+    else if (support.refresh)
+      logRejection(connection, 'Asking the client to refresh its diagnostics', connection.languages.diagnostics.refresh());
   }
 
   /** Relints the open documents after an edit. Closed files wait for the save, because linting them takes seconds in a large project. */
-  async function spread(document: TextDocument): Promise<void> {
+  async function relintAfterEdit(document: TextDocument): Promise<void> {
     if ((await settingsOf(document.uri)).run === 'onSave') return;
-    if (hurried.has(document)) lintOpenDocuments();
+    if (quickLinted.has(document)) lintOpenDocuments();
     else if (documents.keys().length > 1) lintOpenDocuments(document);
   }
 
@@ -141,14 +143,14 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
   function scheduleRefresh(): void {
     clearTimeout(refreshing);
     refreshing = setTimeout(() => {
-      if (isWorkspaceStale) workspace.touched();
+      if (isWorkspaceStale) workspace.invalidate();
       isWorkspaceStale = false;
       lintOpenDocuments();
-    }, pause);
+    }, debounceMs);
   }
 
   function pausedTyping(): void {
-    for (const document of edited) guard(connection, `Following an edit of ${document.uri}`, spread(document));
+    for (const document of edited) logRejection(connection, `Following an edit of ${document.uri}`, relintAfterEdit(document));
     edited.clear();
   }
 
@@ -160,11 +162,11 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     },
     changed(document) {
       current = document.uri;
-      if (!support.pull) schedule(document.uri, isDirty(document) ? pause : 0);
+      if (!support.pull) schedule(document.uri, isDirty(document) ? debounceMs : 0);
       if (!isDirty(document)) return;
       edited.add(document);
       clearTimeout(typing);
-      typing = setTimeout(pausedTyping, longPause);
+      typing = setTimeout(pausedTyping, typingPauseMs);
     },
     saved(document) {
       clean.set(document.uri, document.version);
@@ -172,11 +174,11 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     closed({ uri }) {
       clean.delete(uri);
       reports.forget(uri);
-      workspace.touched();
+      workspace.invalidate();
       if (support.pull) return;
       clearTimeout(timers.get(uri));
       timers.delete(uri);
-      guard(connection, `Clearing the diagnostics of ${uri}`, connection.sendDiagnostics({ uri, diagnostics: [] }));
+      logRejection(connection, `Clearing the diagnostics of ${uri}`, connection.sendDiagnostics({ uri, diagnostics: [] }));
     },
     refresh() {
       isWorkspaceStale = true;

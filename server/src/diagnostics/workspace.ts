@@ -18,21 +18,21 @@ import { textOf } from '../../../core/workspace/files';
 import type { WorkspaceSummary } from '../../../core/workspace/protocol';
 import type { Files } from '../files/open-files';
 import type { FoundFiles, WorkspaceFiles } from '../files/workspace-files';
-import { guard } from '../protocol/logged-failures';
+import { logRejection } from '../protocol/logged-failures';
 import { placeOf } from '../protocol/uris';
 import type { Reports } from './result-ids';
 
 /** The number of file reports in one partial result. */
-const batch = 20;
+const reportBatchSize = 20;
 
 /** A workspace scan shows its progress once it has run this long. */
-const unnoticed = 500;
+const progressDelayMs = 500;
 
 /** A workspace scan stops after this long, and restarts only when something changes. */
-const longest = 60_000;
+const scanTimeoutMs = 60_000;
 
 /** How often a scan yields to the event loop between files, so that messages such as a cancellation are handled. */
-const turn = 20;
+const yieldIntervalMs = 20;
 
 export interface WorkspaceDiagnostics {
   pull(
@@ -43,7 +43,7 @@ export interface WorkspaceDiagnostics {
   /** Forces a rescan on the next pull, and resolves with its summary. */
   next(token: CancellationToken): Promise<WorkspaceSummary>;
   /** Marks the results as stale, and wakes any waiting pull. */
-  touched(): void;
+  invalidate(): void;
   /** Releases all pending requests. */
   stop(): void;
 }
@@ -106,7 +106,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     previous: ReadonlyMap<string, string>,
   ): AsyncGenerator<WorkspaceDocumentDiagnosticReport> {
     const seen = new Set<string>();
-    const end = performance.now() + longest;
+    const end = performance.now() + scanTimeoutMs;
     let breath = performance.now();
     // Lint the files with findings first, so that fixed findings disappear quickly.
     for (const uri of new Set([...uris.filter(reports.hasFindings), ...uris])) {
@@ -114,7 +114,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       if (performance.now() > end) {
         scan.ended = 'time';
         connection.console.warn(
-          `Stopped linting the workspace after ${longest / 1000} s: ${scan.files} of ${uris.length} files were linted.`,
+          `Stopped linting the workspace after ${scanTimeoutMs / 1000} s: ${scan.files} of ${uris.length} files were linted.`,
         );
         return;
       }
@@ -131,7 +131,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       scan.files++;
       scan.findings += diagnostics.length;
       yield { ...reports.of(name, diagnostics, previous.get(name)), uri: name, version: document?.version ?? null };
-      if (performance.now() - breath > turn) {
+      if (performance.now() - breath > yieldIntervalMs) {
         scan.progress?.report(Math.round((100 * scan.files) / uris.length), `${scan.files} of ${uris.length} files`);
         await new Promise((resume) => setTimeout(resume));
         breath = performance.now();
@@ -161,12 +161,12 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     const cancelling = token.onCancellationRequested(() => cancellation.cancel());
     if (token.isCancellationRequested) cancellation.cancel();
     const tell = () =>
-      guard(
+      logRejection(
         connection,
         'Showing the progress',
         show(scan, () => cancellation.cancel()),
       );
-    const showing = asked.size > 0 ? undefined : setTimeout(() => void tell(), unnoticed);
+    const showing = asked.size > 0 ? undefined : setTimeout(() => void tell(), progressDelayMs);
     try {
       if (!showing) await tell();
       const files = await workspaceFiles.find(() => scan.token.isCancellationRequested);
@@ -200,7 +200,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
   }
 
   return {
-    touched,
+    invalidate: touched,
     async pull({ previousResultIds }, token, progress) {
       // Long poll: the client pulls again as soon as it is answered, so wait until something changes. Do not wait if:
       // - the token is already cancelled, because its listeners would never fire;
@@ -219,7 +219,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       const items: WorkspaceDocumentDiagnosticReport[] = [];
       await scanWorkspace(previous, token, (report) => {
         items.push(report);
-        if (progress && items.length >= batch) progress.report({ items: items.splice(0) });
+        if (progress && items.length >= reportBatchSize) progress.report({ items: items.splice(0) });
       });
       return { items };
     },

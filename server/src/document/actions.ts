@@ -3,14 +3,14 @@
 import { groupBy } from '../../../core/elixir/facts';
 import { correctedExampleOf } from '../../../core/lint/explain';
 import type { LintFinding } from '../../../core/lint/linter';
-import type { Offer, OfferedEdit } from '../../../core/lint/suggestion';
+import type { PreparedEdit, PreparedSuggestion } from '../../../core/lint/suggestion';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
 import type { Label } from '../../../core/text/labels';
 import { elixirCells, isNotebook } from '../../../core/text/livebook';
 import { applyEdits, indentationAt, lineAt, lineEnding, lineStarts, type TextEdit } from '../../../core/text/positions';
 import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
-import { compatible, fixAll, safetyOf, withCheckedFixes } from '../../../core/workspace/fixing';
-import type { Linted } from '../../../core/workspace/linting';
+import { fixAll, nonConflictingFixes, safetyOf, withCheckedFixes } from '../../../core/workspace/fixing';
+import type { LintedFile } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
 import type { ConfigureArguments, DesignArguments, ReproduceArguments } from '../../../core/workspace/protocol';
 import { presetOf } from '../../../design/simulate/rule-presets';
@@ -25,7 +25,7 @@ export interface Action extends Label {
   readonly findings: readonly LintFinding[];
   /** Whether the editor may apply this action as the default fix (LSP `isPreferred`). */
   readonly preferred?: boolean;
-  readonly edits?: readonly OfferedEdit[];
+  readonly edits?: readonly PreparedEdit[];
   /** Edits to another file, possibly outside the project. `text` is undefined if that file does not exist yet. */
   readonly elsewhere?: { readonly file: string; readonly text: string | undefined; readonly edits: readonly TextEdit[] };
   /** A command for the client to run instead of an edit. */
@@ -45,38 +45,38 @@ export type ActionCommand =
   | { readonly name: 'drill'; readonly file: ReproduceArguments };
 
 /** The inputs of `quickActions` other than the findings: the client's commands and the precomputed suggestions. */
-export interface Available {
+export interface ActionInputs {
   readonly commands: ReadonlySet<ActionCommand['name']>;
-  readonly offers: ReadonlyMap<LintFinding, readonly Offer[]>;
+  readonly preparedSuggestions: ReadonlyMap<LintFinding, readonly PreparedSuggestion[]>;
   /** The action that declares the project clustered. Set if a finding was downgraded because no cluster was detected. */
   readonly declaration: Action | undefined;
 }
 
 /** Returns all actions for these findings that the client supports, in menu order: fixes first, suppressions last. */
 export function quickActions(
-  linted: Linted,
+  linted: LintedFile,
   lintText: LintText,
   findings: readonly LintFinding[],
-  { commands, offers, declaration }: Available,
+  { commands, preparedSuggestions, declaration }: ActionInputs,
 ): readonly Action[] {
   const byRule = [...new Map(findings.map((finding) => [finding.rule.id, finding])).values()];
   const byLine = [...new Map(findings.map((finding) => [`${finding.rule.id} ${lineOf(linted, finding)}`, finding])).values()];
-  const suggested = (finding: LintFinding): readonly Offer[] => offers.get(finding) ?? [];
+  const suggested = (finding: LintFinding): readonly PreparedSuggestion[] => preparedSuggestions.get(finding) ?? [];
   const withoutEdit = byRule.filter((finding) => !finding.fix && suggested(finding).length === 0);
-  const designing = commands.has('design') ? designs(linted, findings) : [];
+  const designing = commands.has('design') ? designActions(linted, findings) : [];
   const leading = designing.filter((design) => design.findings.some((finding) => hasBetterDesign(linted, finding, suggested(finding))));
   return [
     ...findings.flatMap(fixOf),
     ...leading,
-    ...findings.flatMap((finding) => suggested(finding).map((offer) => suggestionOf(finding, offer))),
+    ...findings.flatMap((finding) => suggested(finding).map((prepared) => suggestionOf(finding, prepared))),
     ...byRule.flatMap((finding) => fixAllOfRule(linted, finding)),
     ...(commands.has('explain') ? withoutEdit.flatMap((finding) => correctedExample(finding, byRule.length > 1)) : []),
     ...designing.filter((design) => !leading.includes(design)),
     ...(declaration ? [declaration] : []),
-    ...(commands.has('reproduce') ? reproductions(linted, findings, 'reproduce') : []),
-    ...(commands.has('drill') ? reproductions(linted, findings, 'drill') : []),
-    ...(commands.has('explain') ? byRule.map(explanation) : []),
-    ...(commands.has('simulate') ? simulations(byRule) : []),
+    ...(commands.has('reproduce') ? reproduceActions(linted, findings, 'reproduce') : []),
+    ...(commands.has('drill') ? reproduceActions(linted, findings, 'drill') : []),
+    ...(commands.has('explain') ? byRule.map(explainAction) : []),
+    ...(commands.has('simulate') ? simulateActions(byRule) : []),
     ...byLine.flatMap((finding) => disableForLine(linted, lintText, finding)),
     ...byRule.flatMap((finding) => disableForFile(linted, lintText, finding)),
   ];
@@ -86,7 +86,7 @@ export function quickActions(
  * Whether to list "Design this…" before the suggestions. With PostgreSQL, the wizard's advisory lock beats a template for a hand-written
  * election.
  */
-function hasBetterDesign({ project }: Linted, finding: LintFinding, [first]: readonly Offer[]): boolean {
+function hasBetterDesign({ project }: LintedFile, finding: LintFinding, [first]: readonly PreparedSuggestion[]): boolean {
   return first?.class === 'template' && designKindOf(finding) === 'leader' && project?.dependencies.has('postgrex') === true;
 }
 
@@ -97,12 +97,12 @@ function correctedExample(finding: LintFinding, namesRule: boolean): readonly Ac
   return heading === undefined ? [] : [{ title, kind: 'fix', findings: [finding], command: { name: 'explain', rule: id, heading } }];
 }
 
-function suggestionOf(finding: LintFinding, offer: Offer): Action {
-  return { ...offer, kind: 'fix', findings: [finding] };
+function suggestionOf(finding: LintFinding, prepared: PreparedSuggestion): Action {
+  return { ...prepared, kind: 'fix', findings: [finding] };
 }
 
 /** Returns one "Design this…" action per use case and module. If there are several, each title includes its rule. */
-function designs(linted: Linted, findings: readonly LintFinding[]): readonly Action[] {
+function designActions(linted: LintedFile, findings: readonly LintFinding[]): readonly Action[] {
   const { root = '' } = linted.settings;
   const wanted = findings.flatMap((finding) => {
     const kind = designKindOf(finding);
@@ -124,7 +124,7 @@ function designs(linted: Linted, findings: readonly LintFinding[]): readonly Act
   );
 }
 
-function explanation(finding: LintFinding): Action {
+function explainAction(finding: LintFinding): Action {
   const { id } = finding.rule;
   return { title: `Explain ${id}`, kind: 'fix', findings: [finding], command: { name: 'explain', rule: id } };
 }
@@ -135,7 +135,7 @@ const labActions = {
 };
 
 /** Returns one action per distinct race or drill file. If there are several drills, each title includes its rule. */
-function reproductions(linted: Linted, findings: readonly LintFinding[], name: keyof typeof labActions): readonly Action[] {
+function reproduceActions(linted: LintedFile, findings: readonly LintFinding[], name: keyof typeof labActions): readonly Action[] {
   const { root, file } = linted.settings;
   if (root === undefined || isNotebook(file)) return [];
   const { title, draftOf } = labActions[name];
@@ -158,7 +158,7 @@ function reproductions(linted: Linted, findings: readonly LintFinding[], name: k
 }
 
 /** Returns one action per simulator preset of the findings' rules. */
-function simulations(findings: readonly LintFinding[]): readonly Action[] {
+function simulateActions(findings: readonly LintFinding[]): readonly Action[] {
   const byPreset = new Map<string, LintFinding[]>();
   for (const finding of findings) {
     const preset = presetOf(finding.rule.id);
@@ -179,15 +179,15 @@ function fixOf(finding: LintFinding): readonly Action[] {
   return [{ title, kind: 'fix', findings: [finding], preferred: safetyOf(finding) === 'safe', edits }];
 }
 
-function fixAllOfRule({ result }: Linted, { rule }: LintFinding): readonly Action[] {
-  const { fixed, edits } = compatible(result.findings.filter((finding) => finding.rule === rule));
+function fixAllOfRule({ result }: LintedFile, { rule }: LintFinding): readonly Action[] {
+  const { fixed, edits } = nonConflictingFixes(result.findings.filter((finding) => finding.rule === rule));
   if (fixed.length < 2) return [];
   const title = `Fix all ${rule.id} findings`;
   return [{ title, kind: 'fix', findings: fixed, edits }];
 }
 
 /** Returns one action that applies all safe fixes in the file, including those that appear only after earlier ones. */
-export async function fixAllSafe(linted: Linted, lintText: LintText): Promise<Action | undefined> {
+export async function fixAllSafe(linted: LintedFile, lintText: LintText): Promise<Action | undefined> {
   const { file } = linted.settings;
   const isWanted = (finding: LintFinding): boolean => safetyOf(finding) === 'safe';
   const { fixes } = await fixAll(new Map([[file, linted]]), {
@@ -197,15 +197,15 @@ export async function fixAllSafe(linted: Linted, lintText: LintText): Promise<Ac
   });
   const fixed = fixes.get(file);
   if (!fixed) return undefined;
-  const { fixed: findings } = compatible(linted.result.findings.filter(isWanted));
+  const { fixed: findings } = nonConflictingFixes(linted.result.findings.filter(isWanted));
   return { title: 'Netsplit: Apply all safe fixes', kind: 'fixAll', findings, edits: fixed.edits };
 }
 
-function lineOf({ text }: Linted, finding: LintFinding): number {
+function lineOf({ text }: LintedFile, finding: LintFinding): number {
   return lineAt(lineStarts(text), finding.range.start);
 }
 
-function disableForLine(linted: Linted, lintText: LintText, finding: LintFinding): readonly Action[] {
+function disableForLine(linted: LintedFile, lintText: LintText, finding: LintFinding): readonly Action[] {
   const { text } = linted;
   const { id } = finding.rule;
   const starts = lineStarts(text);
@@ -218,7 +218,7 @@ function disableForLine(linted: Linted, lintText: LintText, finding: LintFinding
   const indentation = indentationAt(text, end);
   const above = `${indentation}# netsplit:disable-for-next-line ${id}${lineEnding(text)}`;
   const candidates = [
-    ...(existing ? [extend(existing, id)] : []),
+    ...(existing ? [addRuleToDirective(existing, id)] : []),
     insertion(start, above),
     // Fall back to a trailing comment: a line inserted above could land inside a string.
     insertion(end, ` # netsplit:disable-for-this-line ${id}`),
@@ -231,13 +231,13 @@ function disableForLine(linted: Linted, lintText: LintText, finding: LintFinding
  * Adds a file-wide suppression at the top, below any shebang or Dockerfile parser directive. In a notebook, it goes in the first Elixir
  * cell.
  */
-function disableForFile(linted: Linted, lintText: LintText, finding: LintFinding): readonly Action[] {
+function disableForFile(linted: LintedFile, lintText: LintText, finding: LintFinding): readonly Action[] {
   const { text } = linted;
   const { id } = finding.rule;
   const existing = parseDirectives(linted.facts()).find((directive) => isForFile(directive, text) && directive.rules.length > 0);
   const head = /^\uFEFF?(?:#(?:!|[ \t]*(?:syntax|escape|check)[ \t]*=).*(?:\r\n|\n|\r|$))*/.exec(text)?.[0] ?? '';
   const top = isNotebook(linted.settings.path) ? (elixirCells(text)[0]?.start ?? 0) : head.length;
-  const edit = existing ? extend(existing, id) : insertion(top, `# netsplit:disable-for-this-file ${id}${lineEnding(text)}`);
+  const edit = existing ? addRuleToDirective(existing, id) : insertion(top, `# netsplit:disable-for-this-file ${id}${lineEnding(text)}`);
   if (!suppresses(edit, linted, lintText, finding)) return [];
   return [{ title: `Disable ${id} for this file`, kind: 'fix', findings: [finding], edits: [edit] }];
 }
@@ -247,7 +247,7 @@ function isForFile(directive: Directive, text: string): boolean {
 }
 
 /** Appends a rule id to an existing suppression comment. */
-function extend(directive: Directive, id: string): TextEdit {
+function addRuleToDirective(directive: Directive, id: string): TextEdit {
   return insertion(directive.rules.at(-1)?.range.end ?? directive.range.end, `, ${id}`);
 }
 
@@ -264,7 +264,7 @@ function endOfLine(text: string, start: number): number {
  * Whether the inserted text parses as a suppression comment that covers the finding, rather than as part of a string. Rerunning the rule
  * would not work: the project's facts still have the old offsets.
  */
-function suppresses(edit: TextEdit, { text }: Linted, lintText: LintText, { rule, range }: LintFinding): boolean {
+function suppresses(edit: TextEdit, { text }: LintedFile, lintText: LintText, { rule, range }: LintFinding): boolean {
   const start = range.start + (edit.range.start <= range.start ? edit.newText.length : 0);
   const directives = parseDirectives(lintText(applyEdits(text, [edit])).facts());
   return directives.some((directive) => directive.rules.some(({ id }) => id === rule.id) && directive.covers(start));

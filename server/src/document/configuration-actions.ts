@@ -5,7 +5,7 @@ import { configurationName } from '../../../core/workspace/configurations';
 import { placeIn } from '../../../core/workspace/places';
 import { type ConfigurationChange, configureCommand } from '../../../core/workspace/protocol';
 import type { FileSettings } from '../../../core/workspace/workspace';
-import type { Support } from '../protocol/client-capabilities';
+import type { ClientSupport } from '../protocol/client-capabilities';
 import { uriOf } from '../protocol/uris';
 import type { Action } from './actions';
 
@@ -13,18 +13,18 @@ import type { Action } from './actions';
  * Returns an action that sets `"cluster": true`, if a finding was downgraded because no cluster was detected. If the edit cannot be made,
  * the title tells the user what to set.
  */
-export function declareCluster(findings: readonly LintFinding[], settings: FileSettings, support: Support): Action | undefined {
+export function declareCluster(findings: readonly LintFinding[], settings: FileSettings, support: ClientSupport): Action | undefined {
   const lowered = findings.filter(({ loweredFrom }) => loweredFrom !== undefined);
   if (lowered.length === 0 || settings.root === undefined) return undefined;
   const severity = lowered.some(({ loweredFrom }) => loweredFrom === 'error') ? 'an error' : 'a warning';
-  const effect = effectOf({ cluster: true }, settings, support);
+  const effect = commandOrEditFor({ cluster: true }, settings, support);
   const title = effect ? `Declare a cluster to make this ${severity}` : `Declare a cluster: set "cluster": true in ${configurationName}`;
   return { title, kind: 'fix', findings: lowered, ...effect };
 }
 
-export function disableForProject(findings: readonly LintFinding[], settings: FileSettings, support: Support): readonly Action[] {
+export function disableForProject(findings: readonly LintFinding[], settings: FileSettings, support: ClientSupport): readonly Action[] {
   return [...new Map(findings.map((finding) => [finding.rule.id, finding]))].flatMap(([id, finding]): readonly Action[] => {
-    const effect = effectOf({ disable: id }, settings, support);
+    const effect = commandOrEditFor({ disable: id }, settings, support);
     return effect ? [{ title: `Disable ${id} for this project`, kind: 'fix', findings: [finding], ...effect }] : [];
   });
 }
@@ -33,10 +33,10 @@ export function disableForProject(findings: readonly LintFinding[], settings: Fi
  * Returns the command or edit that makes the change, or undefined if neither is possible. Targets the configuration in effect, even one
  * above the project, because a new file would shadow its settings.
  */
-function effectOf(
+function commandOrEditFor(
   change: ConfigurationChange,
   { root, configuration }: FileSettings,
-  { options, documentChanges, createsFiles }: Support,
+  { options, documentChanges, createsFiles }: ClientSupport,
 ): Pick<Action, 'command' | 'elsewhere'> | undefined {
   const file = configuration?.file ?? (root && placeIn(root, configurationName));
   if (!file || configuration?.unreadable || configuration?.errors.length) return undefined;

@@ -1,9 +1,9 @@
 /** Hides the findings of the baseline from squiggles, hovers and fixes. A review and an investigation still see them. */
 import { matchBaseline } from '../../../core/workspace/baseline';
-import type { Linted } from '../../../core/workspace/linting';
+import type { LintedFile } from '../../../core/workspace/linting';
 
 /** Moves the baseline's findings to `suppressed`. The gate still sees them there, so it does not blame them on an edit. */
-export function hideBaseline(linted: Linted): Linted {
+export function hideBaseline(linted: LintedFile): LintedFile {
   const { settings, text, result } = linted;
   const baseline = settings.configuration?.baseline;
   if (!baseline || 'problem' in baseline) return linted;

@@ -3,7 +3,7 @@
 import { reasonOf } from '../../../core/lint/explain';
 import { pageOf } from '../../../core/lint/pages/index';
 import type { Rule } from '../../../core/lint/rule';
-import type { Offer } from '../../../core/lint/suggestion';
+import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import type { Lesson } from '../../../core/teach/lesson';
 import { caveatsOf } from '../../../core/text/labels';
 import { proseMarkdown } from '../../../core/text/markdown';
@@ -14,27 +14,27 @@ export interface Link {
   readonly href: string | undefined;
 }
 
-export interface Remedies {
+export interface FindingEdits {
   /** The title of the finding's fix, as shown in the code action menu. */
   readonly fix: string | undefined;
-  readonly suggestions: readonly Offer[];
+  readonly suggestions: readonly PreparedSuggestion[];
   /** Returns a link that applies the code action with this title, if the client supports command links. */
   hrefOf(title: string): string | undefined;
 }
 
 /** Why a finding of the rule matters. Its message is not repeated: editors show it beside the hover. */
-export function findingText(rule: Rule, explain: Link, remedies?: Remedies): string {
-  return [reasonOf(pageOf(rule)), ...(remedies ? remedyParagraphs(remedies) : []), linkText(explain)].join('\n\n');
+export function findingText(rule: Rule, explain: Link, findingEdits?: FindingEdits): string {
+  return [reasonOf(pageOf(rule)), ...(findingEdits ? editParagraphs(findingEdits) : []), linkText(explain)].join('\n\n');
 }
 
 /** Lists the edits, each with its caveat on the next line. Two trailing spaces make a Markdown line break. */
-function remedyParagraphs({ fix, suggestions, hrefOf }: Remedies): readonly string[] {
+function editParagraphs({ fix, suggestions, hrefOf }: FindingEdits): readonly string[] {
   const item = (kind: string, title: string, caveat = ''): string =>
     `- ${kind}: ${linkText({ text: title, href: hrefOf(title) })}${caveat && `  \n  ${proseMarkdown(caveat)}`}`;
   const { own, shared } = caveatsOf(suggestions);
   const items = [
     ...(fix === undefined ? [] : [item('Fix', fix)]),
-    ...suggestions.map((offer, index) => item(offer.class === 'template' ? 'Template' : 'Fix', offer.title, own[index])),
+    ...suggestions.map((prepared, index) => item(prepared.class === 'template' ? 'Template' : 'Fix', prepared.title, own[index])),
   ];
   return items.length === 0 ? [] : [items.join('\n'), ...shared.map(proseMarkdown)];
 }

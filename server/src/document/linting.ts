@@ -1,13 +1,13 @@
 /** Resolves the effective settings of a document, and creates a linter for it. */
 import { URI } from 'vscode-uri';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
-import { withAsked, withDefaults } from '../../../core/lint/configuration';
+import { overrideWithSettings, withDefaults } from '../../../core/lint/configuration';
 import type { Rule } from '../../../core/lint/rule';
-import { kindOf } from '../../../core/project/manifests';
+import { manifestKindOf } from '../../../core/project/manifests';
 import type { ProjectFacts } from '../../../core/project/project';
 import { lineStarts, positionAt } from '../../../core/text/positions';
-import { innermost } from '../../../core/workspace/around';
-import { createLinter, type Linted } from '../../../core/workspace/linting';
+import { innermostFolderOf } from '../../../core/workspace/ancestor-lookup';
+import { createLinter, type LintedFile } from '../../../core/workspace/linting';
 import { pathWithin } from '../../../core/workspace/places';
 import type { FileStatus, NotLinted } from '../../../core/workspace/protocol';
 import type { FileSettings, Workspace } from '../../../core/workspace/workspace';
@@ -16,7 +16,7 @@ import type { Settings } from '../protocol/settings';
 import { placeOf, uriOf } from '../protocol/uris';
 
 /** Lints a text as the content of one fixed file: its current text, or the result of an edit. */
-export type LintText = (text: string, expandFor?: ReadonlySet<string>) => Linted;
+export type LintText = (text: string, expandFor?: ReadonlySet<string>) => LintedFile;
 
 export interface LintingOptions {
   readonly rules: readonly Rule[];
@@ -32,7 +32,7 @@ export interface LintingOptions {
 }
 
 /** A document's effective settings, and the reason if it is not linted. A `foreign` file, such as a dependency, has no settings. */
-export type Standing =
+export type DocumentSettings =
   | { readonly notLinted: 'foreign' }
   | { readonly notLinted?: Exclude<NotLinted, 'foreign'>; readonly editor: Settings; readonly settings: FileSettings };
 
@@ -42,13 +42,13 @@ export interface Linting {
    * linted without project facts while a large project is still loading.
    */
   linterAt(uri: string, complete?: boolean): Promise<LintText | undefined>;
-  standingOf(uri: string): Promise<Standing>;
+  documentSettingsOf(uri: string): Promise<DocumentSettings>;
   /** The syntax error or the limit that keeps a text from being checked in full. */
   problemOf(settings: FileSettings, text: string): FileStatus['problem'];
 }
 
 /** How long an interactive lint waits for the project to load before it lints the file alone. */
-const patience = 3000;
+const projectWaitMs = 3000;
 
 export function createLinting({ rules, workspace, settingsOf, named, onLate, folders, log }: LintingOptions): Linting {
   const { projects } = workspace;
@@ -61,12 +61,12 @@ export function createLinting({ rules, workspace, settingsOf, named, onLate, fol
   };
 
   const late = new Set<string>();
-  async function soon(root: string): Promise<ProjectFacts | undefined> {
+  async function projectFactsWithTimeout(root: string): Promise<ProjectFacts | undefined> {
     if (late.has(root)) return undefined;
     const facts = projects.factsOf(root);
     let timer: ReturnType<typeof setTimeout> | undefined;
     const tired = new Promise<'tired'>((resolve) => {
-      timer = setTimeout(resolve, patience, 'tired');
+      timer = setTimeout(resolve, projectWaitMs, 'tired');
     });
     const first = await Promise.race([facts, tired]);
     clearTimeout(timer);
@@ -79,30 +79,30 @@ export function createLinting({ rules, workspace, settingsOf, named, onLate, fol
     return undefined;
   }
 
-  const standingOf: Linting['standingOf'] = async (spelled) => {
+  const documentSettingsOf: Linting['documentSettingsOf'] = async (spelled) => {
     const uri = URI.parse(spelled);
     const file = placeOf(uri);
-    const folder = innermost(folders(), file);
-    if (!isOwn(uri, folder && pathWithin(folder, file), folders())) return { notLinted: 'foreign' };
+    const folder = innermostFolderOf(folders(), file);
+    if (!isUserSourceFile(uri, folder && pathWithin(folder, file), folders())) return { notLinted: 'foreign' };
     // Request the settings per folder, so that one request covers all of its files.
     const editor = await settingsOf(folder === undefined ? spelled : uriOf(folder).toString());
     const settings = await workspace.settingsOf(file, (configuration) => {
       const layered = withDefaults(configuration, { levels: editor.rules, profile: editor.profile });
-      return named ? withAsked(layered, { levels: new Map(), profile: 'strict' }) : layered;
+      return named ? overrideWithSettings(layered, { levels: new Map(), profile: 'strict' }) : layered;
     });
     const notLinted = editor.enable ? (settings.isExcluded ? 'excluded' : undefined) : 'off';
     return { editor, settings, ...(notLinted && { notLinted }) };
   };
 
   const linterAt: Linting['linterAt'] = async (spelled, complete = false) => {
-    const standing = await standingOf(spelled);
+    const standing = await documentSettingsOf(spelled);
     if (standing.notLinted || !standing.settings.subject) return undefined;
     const { settings } = standing;
     const { root, path } = settings;
-    const project = root === undefined ? undefined : await (complete ? projects.factsOf(root) : soon(root));
+    const project = root === undefined ? undefined : await (complete ? projects.factsOf(root) : projectFactsWithTimeout(root));
     return (text, expandFor) => {
       if (isTooLarge(text, path)) {
-        once(`${spelled} is larger than ${kindOf(path) === 'yaml' ? '500 kB' : '2 MiB'} and is not linted.`);
+        once(`${spelled} is larger than ${manifestKindOf(path) === 'yaml' ? '500 kB' : '2 MiB'} and is not linted.`);
         return linter.lint(settings, '', undefined);
       }
       const linted = linter.lint(settings, text, project, undefined, undefined, expandFor);
@@ -125,14 +125,14 @@ export function createLinting({ rules, workspace, settingsOf, named, onLate, fol
     );
   };
 
-  return { linterAt, standingOf, problemOf };
+  return { linterAt, documentSettingsOf: documentSettingsOf, problemOf };
 }
 
 /**
  * False for dependencies, build output, and virtual documents such as git revisions or output channels. `path` is relative to the open
  * folder, or undefined outside of one.
  */
-function isOwn({ scheme }: URI, path: string | undefined, folders: readonly string[]): boolean {
+function isUserSourceFile({ scheme }: URI, path: string | undefined, folders: readonly string[]): boolean {
   if (path !== undefined) return !isFetchedOrBuilt(path);
   return ['untitled', 'file', 'vscode-vfs'].includes(scheme) || folders.some((folder) => folder.startsWith(`${scheme}://`));
 }

@@ -14,17 +14,17 @@ import {
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { groupBy } from '../../../core/elixir/facts';
-import { folded, hasSameCause } from '../../../core/lint/causes';
+import { hasSameCause, mergeByCause } from '../../../core/lint/causes';
 import type { Failure, LintFinding } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
-import type { Offer } from '../../../core/lint/suggestion';
+import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { parseDirectives } from '../../../core/lint/suppression';
-import { isElixir as isElixirFile, kindOf } from '../../../core/project/manifests';
+import { isElixir as isElixirFile, manifestKindOf } from '../../../core/project/manifests';
 import { lessonAt } from '../../../core/teach/teach';
 import { isNotebook } from '../../../core/text/livebook';
 import { textOf } from '../../../core/workspace/files';
 import { withCheckedFixes } from '../../../core/workspace/fixing';
-import type { Linted } from '../../../core/workspace/linting';
+import type { LintedFile } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
 import {
   type BaselineParams,
@@ -37,21 +37,21 @@ import {
   reproduceCommand,
   simulateCommand,
 } from '../../../core/workspace/protocol';
-import { offeringAt, offersWith } from '../../../core/workspace/suggestions';
+import { prepareUserSuggestions, suggestionFormattingAt } from '../../../core/workspace/suggestions';
 import type { Workspace } from '../../../core/workspace/workspace';
 import { type Files, isTooLarge } from '../files/open-files';
-import type { Support } from '../protocol/client-capabilities';
+import type { ClientSupport } from '../protocol/client-capabilities';
 import { detailOf } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 import { type Action, type ActionCommand, fixAllSafe, quickActions } from './actions';
 import { declareCluster, disableForProject } from './configuration-actions';
 import { hideBaseline } from './hide-baseline';
-import { findingText, type Link, lessonText, type Remedies, ruleText } from './hover';
+import { type FindingEdits, findingText, type Link, lessonText, ruleText } from './hover';
 import type { Linting, LintText } from './linting';
 import * as convert from './to-protocol';
 import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
 
-export interface Answers {
+export interface DocumentHandlers {
   /**
    * Returns the diagnostics of `text()`, which is called only after the settings are resolved. `complete` waits for the project to load.
    * `quick` expands wrappers only for the rules that had a finding last time.
@@ -62,20 +62,29 @@ export interface Answers {
   status(uri: string): Promise<FileStatus>;
 }
 
-export interface AnswersOptions {
+export interface DocumentHandlerOptions {
   readonly rules: readonly Rule[];
   readonly documents: TextDocuments<TextDocument>;
   readonly files: Files;
   readonly linting: Linting;
   readonly workspace: Workspace;
-  readonly support: Support;
+  readonly support: ClientSupport;
   /** URI of the folder with the rules' pages. */
   readonly pages: string | undefined;
   log(message: string): void;
 }
 
-export function createAnswers({ rules, documents, files, linting, workspace, support, pages, log }: AnswersOptions): Answers {
-  const { standingOf } = linting;
+export function createDocumentHandlers({
+  rules,
+  documents,
+  files,
+  linting,
+  workspace,
+  support,
+  pages,
+  log,
+}: DocumentHandlerOptions): DocumentHandlers {
+  const { documentSettingsOf: standingOf } = linting;
   const { projects } = workspace;
   /** The last lint of each document: its version, its duration in milliseconds, and the rules that did not finish. */
   const measured = new Map<string, { readonly version: number; readonly took: number; readonly unfinished: readonly string[] }>();
@@ -95,7 +104,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
   };
   const commands = new Set((support.options.commands ?? []).flatMap((command) => known[command] ?? []));
 
-  function toDiagnostic(lines: convert.Lines, finding: LintFinding, uri: string, { settings: { root } }: Linted): Diagnostic {
+  function toDiagnostic(lines: convert.Lines, finding: LintFinding, uri: string, { settings: { root } }: LintedFile): Diagnostic {
     const fileAt = (path: string) => {
       const text = root && projects.textOf(root, path);
       return root && text !== undefined ? { uri: uriOf(placeIn(root, path)).toString(), text } : undefined;
@@ -121,14 +130,17 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
   }
 
   /** Runs the gate on the fixes, but only if a finding in the range has one. */
-  const checkedAt = (linted: Linted, start: number, end: number): Linted =>
+  const checkedAt = (linted: LintedFile, start: number, end: number): LintedFile =>
     linted.result.findings.some((finding) => finding.fix && touches(finding, start, end)) ? withCheckedFixes(linted) : linted;
 
-  async function offersFor(findings: readonly LintFinding[], linted: Linted): Promise<ReadonlyMap<LintFinding, readonly Offer[]>> {
+  async function suggestionsFor(
+    findings: readonly LintFinding[],
+    linted: LintedFile,
+  ): Promise<ReadonlyMap<LintFinding, readonly PreparedSuggestion[]>> {
     const failed = ({ rule, error }: Failure): void =>
       log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${detailOf(error)}`);
-    const offering = await offeringAt(linted.settings, workspace);
-    return new Map(findings.map((finding) => [finding, offersWith(offering, finding, linted, failed)]));
+    const suggestionScope = await suggestionFormattingAt(linted.settings, workspace);
+    return new Map(findings.map((finding) => [finding, prepareUserSuggestions(suggestionScope, finding, linted, failed)]));
   }
 
   /** Groups an action's edits by file. `own` is the document of the request. */
@@ -159,7 +171,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
         measured.set(uri, { version: document.version, took: performance.now() - started, unfinished });
       }
       const lines = convert.linesOf(linted.text);
-      return folded(linted.result.findings).map((finding) => toDiagnostic(lines, finding, uri, linted));
+      return mergeByCause(linted.result.findings).map((finding) => toDiagnostic(lines, finding, uri, linted));
     },
 
     async codeActions({ textDocument: { uri }, range, context, includeBaseline }) {
@@ -168,25 +180,25 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       const { version, lintText, lines } = opened;
       const start = convert.toOffset(lines, range.start);
       const end = convert.toOffset(lines, range.end);
-      const linted = isWanted(context, convert.fixAllKind) ? withCheckedFixes(opened.linted) : checkedAt(opened.linted, start, end);
+      const linted = isKindRequested(context, convert.fixAllKind) ? withCheckedFixes(opened.linted) : checkedAt(opened.linted, start, end);
       const asked = context.diagnostics.filter((diagnostic) => diagnostic.source === convert.source);
-      const shown = folded(linted.result.findings);
+      const shown = mergeByCause(linted.result.findings);
       const shownAs = (finding: LintFinding): LintFinding => shown.find((first) => hasSameCause(first, finding)) ?? finding;
       // Always include a finding merged into another with the same cause: it has no diagnostic of its own for the client to send.
       const isAsked = (finding: LintFinding): boolean =>
         asked.length === 0 || shownAs(finding).range !== finding.range || asked.some(({ code }) => code === finding.rule.id);
       const findings = linted.result.findings.filter((finding) => touches(finding, start, end) && isAsked(finding));
-      const fixAll = isWanted(context, convert.fixAllKind) ? await fixAllSafe(linted, lintText) : undefined;
-      const toFix = isWanted(context, CodeActionKind.QuickFix) ? findings : [];
+      const fixAll = isKindRequested(context, convert.fixAllKind) ? await fixAllSafe(linted, lintText) : undefined;
+      const toFix = isKindRequested(context, CodeActionKind.QuickFix) ? findings : [];
       const declaration = declareCluster(toFix, linted.settings, support);
       const actions = [
-        ...quickActions(linted, lintText, toFix, { commands, offers: await offersFor(toFix, linted), declaration }),
+        ...quickActions(linted, lintText, toFix, { commands, preparedSuggestions: await suggestionsFor(toFix, linted), declaration }),
         ...disableForProject(toFix, linted.settings, support),
         ...(fixAll ? [fixAll] : []),
       ];
       const diagnosticOf = (finding: LintFinding): Diagnostic => {
         const own = toDiagnostic(lines, shownAs(finding), uri, linted);
-        return asked.find((diagnostic) => diagnostic.code === own.code && startsTogether(diagnostic, own)) ?? own;
+        return asked.find((diagnostic) => diagnostic.code === own.code && haveSameStart(diagnostic, own)) ?? own;
       };
       return Promise.all(
         actions.map(async (action) => {
@@ -204,17 +216,17 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       const linted = checkedAt(opened.linted, offset, offset);
       const findings = linted.result.findings.filter((finding) => touches(finding, offset, offset));
       const explain = ({ id }: Rule): Link => ({ text: `Explain ${id}`, href: pageOf(id) });
-      const offers = await offersFor(findings, linted);
-      const remedies = (finding: LintFinding): Remedies => ({
+      const preparedSuggestions = await suggestionsFor(findings, linted);
+      const findingEditsOf = (finding: LintFinding): FindingEdits => ({
         fix: finding.fix?.title,
-        suggestions: offers.get(finding) ?? [],
+        suggestions: preparedSuggestions.get(finding) ?? [],
         hrefOf(title) {
           const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
           return support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined;
         },
       });
       const texts = new Map(
-        findings.map((finding) => [finding.rule.id, findingText(finding.rule, explain(finding.rule), remedies(finding))]),
+        findings.map((finding) => [finding.rule.id, findingText(finding.rule, explain(finding.rule), findingEditsOf(finding))]),
       );
       const named = parseDirectives(linted.facts())
         .flatMap((directive) => directive.rules)
@@ -260,7 +272,7 @@ export function isElixir(document: TextDocument): boolean {
 
 /** Whether the document is Elixir, or may be a deployment file such as a Dockerfile or YAML manifest. */
 function isLinted(document: TextDocument): boolean {
-  return isElixir(document) || kindOf(URI.parse(document.uri).path) !== undefined;
+  return isElixir(document) || manifestKindOf(URI.parse(document.uri).path) !== undefined;
 }
 
 /** Whether the ranges overlap, including at their endpoints. */
@@ -268,7 +280,7 @@ function touches({ range }: Pick<LintFinding, 'range'>, start: number, end: numb
   return range.start <= end && start <= range.end;
 }
 
-function startsTogether(a: Diagnostic, b: Diagnostic): boolean {
+function haveSameStart(a: Diagnostic, b: Diagnostic): boolean {
   return a.range.start.line === b.range.start.line && a.range.start.character === b.range.start.character;
 }
 
@@ -276,7 +288,7 @@ function startsTogether(a: Diagnostic, b: Diagnostic): boolean {
  * Whether the client wants this kind of action. `only` matches by prefix: `source` includes `source.fixAll.netsplit`. Without `only`,
  * fix-all needs an explicit invocation, so that it does not run on every caret move.
  */
-function isWanted({ only, triggerKind }: CodeActionContext, kind: string): boolean {
+function isKindRequested({ only, triggerKind }: CodeActionContext, kind: string): boolean {
   if (only) return only.some((wanted) => kind === wanted || kind.startsWith(`${wanted}.`));
   return kind === CodeActionKind.QuickFix || triggerKind === CodeActionTriggerKind.Invoked;
 }

@@ -14,7 +14,7 @@ import {
 } from 'vscode-languageserver';
 import type { ConfigurationError } from '../../../core/lint/configuration';
 import type { LintFinding } from '../../../core/lint/linter';
-import type { Related, Severity } from '../../../core/lint/rule';
+import type { RelatedPlace, Severity } from '../../../core/lint/rule';
 import { lineAt, lineStarts, type Range } from '../../../core/text/positions';
 import {
   caveatCommand,
@@ -26,7 +26,7 @@ import {
   type SimulateArguments,
   simulateCommand,
 } from '../../../core/workspace/protocol';
-import type { Support } from '../protocol/client-capabilities';
+import type { ClientSupport } from '../protocol/client-capabilities';
 import type { Action, ActionCommand } from './actions';
 import { plainText } from './hover';
 
@@ -68,7 +68,7 @@ export function toOffset({ text, starts }: Lines, { line, character }: Position)
 }
 
 export interface DiagnosticOptions {
-  readonly support: Support;
+  readonly support: ClientSupport;
   readonly uri: string;
   readonly pageOf: (rule: string) => string | undefined;
   /** URI and text of another file of the project, by its path; undefined when it is not known. */
@@ -92,7 +92,7 @@ export function toDiagnostic(lines: Lines, finding: LintFinding, options: Diagno
   };
 }
 
-function toRelated(lines: Lines, { message, range, path }: Related, { uri, fileAt }: DiagnosticOptions) {
+function toRelated(lines: Lines, { message, range, path }: RelatedPlace, { uri, fileAt }: DiagnosticOptions) {
   const other = path === undefined ? { uri, text: lines.text } : fileAt(path);
   if (!other) return [];
   const otherLines = path === undefined ? lines : linesOf(other.text);
@@ -137,7 +137,7 @@ export function commandUri(command: string, argument: unknown): string {
 }
 
 /** Combines several Markdown texts, such as one per rule, into one hover. */
-export function toHover(lines: Lines, range: Range, texts: readonly string[], { hoverMarkdown }: Support): Hover {
+export function toHover(lines: Lines, range: Range, texts: readonly string[], { hoverMarkdown }: ClientSupport): Hover {
   const markdown = texts.join('\n\n---\n\n');
   return {
     range: toRange(lines, range),

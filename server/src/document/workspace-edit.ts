@@ -1,7 +1,7 @@
 /** Converts edits to an LSP WorkspaceEdit, with tab stops if the client supports snippet edits. */
 import type { CreateFile, SnippetTextEdit, TextDocumentEdit, TextEdit, WorkspaceEdit } from 'vscode-languageserver';
-import type { OfferedEdit } from '../../../core/lint/suggestion';
-import type { Support } from '../protocol/client-capabilities';
+import type { PreparedEdit } from '../../../core/lint/suggestion';
+import type { ClientSupport } from '../protocol/client-capabilities';
 import type { Action } from './actions';
 import { plainText } from './hover';
 import { linesOf, toRange } from './to-protocol';
@@ -13,10 +13,10 @@ export interface FileEdit {
   readonly version: number | null;
   /** Undefined for a file that has to be created. */
   readonly text: string | undefined;
-  readonly edits: readonly OfferedEdit[];
+  readonly edits: readonly PreparedEdit[];
 }
 
-const mostLinesUnseen = 10;
+const maxLinesWithoutPreview = 10;
 const annotationId = 'preview';
 
 /**
@@ -26,11 +26,13 @@ const annotationId = 'preview';
 function needsPreview({ kind, edits = [] }: Action, text: string): boolean {
   const countLines = (code: string): number => code.trimEnd().split('\n').length;
   const sizes = edits.map(({ range, newText }) => Math.max(countLines(text.slice(range.start, range.end)), countLines(newText)));
-  return kind === 'fix' && (edits.some(({ path }) => path !== undefined) || sizes.reduce((sum, size) => sum + size, 0) > mostLinesUnseen);
+  return (
+    kind === 'fix' && (edits.some(({ path }) => path !== undefined) || sizes.reduce((sum, size) => sum + size, 0) > maxLinesWithoutPreview)
+  );
 }
 
 /** Only `active` gets snippet edits: the protocol allows them in one document. */
-export function toWorkspaceEdit(action: Action, files: readonly FileEdit[], active: string, support: Support): WorkspaceEdit {
+export function toWorkspaceEdit(action: Action, files: readonly FileEdit[], active: string, support: ClientSupport): WorkspaceEdit {
   const plain = ({ text = '', edits }: FileEdit): TextEdit[] => {
     const lines = linesOf(text);
     return edits.map(({ range, newText }) => ({ range: toRange(lines, range), newText }));
@@ -53,18 +55,18 @@ export function toWorkspaceEdit(action: Action, files: readonly FileEdit[], acti
  * Edits without tab stops are converted too. Next to a snippet, VS Code would minimise a plain edit to start mid-line, and then re-indent
  * its lines.
  */
-function withSnippets(offered: readonly OfferedEdit[], edits: readonly TextEdit[]): SnippetTextEdit[] {
+function withSnippets(offered: readonly PreparedEdit[], edits: readonly TextEdit[]): SnippetTextEdit[] {
   const numbers = new Map<string, number>();
   return edits.map((edit, index) => {
     let [value, at] = ['', 0];
     for (const { start, end } of offered[index]?.tabStops ?? []) {
       const text = edit.newText.slice(start, end);
       numbers.set(text, numbers.get(text) ?? numbers.size + 1);
-      value += `${escaped(edit.newText.slice(at, start))}\${${numbers.get(text)}:${escaped(text)}}`;
+      value += `${escapeSnippetText(edit.newText.slice(at, start))}\${${numbers.get(text)}:${escapeSnippetText(text)}}`;
       at = end;
     }
-    return { range: edit.range, snippet: { kind: 'snippet', value: value + escaped(edit.newText.slice(at)) } };
+    return { range: edit.range, snippet: { kind: 'snippet', value: value + escapeSnippetText(edit.newText.slice(at)) } };
   });
 }
 
-const escaped = (text: string): string => text.replace(/[$}\\]/g, '\\$&');
+const escapeSnippetText = (text: string): string => text.replace(/[$}\\]/g, '\\$&');

@@ -1,11 +1,11 @@
 /** Files that only the client can read: in a browser all of them, elsewhere those of virtual workspaces. */
 import type { Connection } from 'vscode-languageserver';
-import type { Entry, FileSystem, Missing } from '../../../core/workspace/files';
+import type { Entry, FileSystem, MissingEntry } from '../../../core/workspace/files';
 import { folderOf, nameOf } from '../../../core/workspace/places';
 import { type DirectoryEntry, type FileContent, type FileParams, listDirectory, readFile } from '../../../core/workspace/protocol';
 import { uriOf } from '../protocol/uris';
 
-const missing: Missing = { kind: 'missing', reason: 'does not exist' };
+const missing: MissingEntry = { kind: 'missing', reason: 'does not exist' };
 
 /** Reads files through requests to the client, which must have set `files` in its initialization options. */
 export function clientFiles(connection: Connection): FileSystem {
@@ -13,7 +13,7 @@ export function clientFiles(connection: Connection): FileSystem {
     const params: FileParams = { uri: uriOf(place).toString() };
     return connection.sendRequest<Result | null>(method, params);
   };
-  const list = async (directory: string): Promise<readonly Entry[] | Missing> =>
+  const list = async (directory: string): Promise<readonly Entry[] | MissingEntry> =>
     (await ask<readonly DirectoryEntry[]>(listDirectory, directory)) ?? missing;
   return {
     ignoresCase: false,

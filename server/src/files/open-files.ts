@@ -22,7 +22,7 @@ export interface FilesOptions {
 }
 
 /** How often file access yields to the event loop, so that messages such as a cancellation are handled. */
-const turn = 20;
+const yieldIntervalMs = 20;
 
 export function createFiles({ connection, documents, disk, hasClientFiles }: FilesOptions): Files {
   const client = hasClientFiles ? clientFiles(connection) : noFiles;
@@ -37,8 +37,8 @@ export function createFiles({ connection, documents, disk, hasClientFiles }: Fil
   const document = (place: string): TextDocument | undefined => documents.get(uris.get(place) ?? '');
 
   let last = Date.now();
-  const breath = async (): Promise<void> => {
-    if (Date.now() - last < turn) return;
+  const yieldIfDue = async (): Promise<void> => {
+    if (Date.now() - last < yieldIntervalMs) return;
     await new Promise((resume) => setTimeout(resume));
     last = Date.now();
   };
@@ -47,14 +47,14 @@ export function createFiles({ connection, documents, disk, hasClientFiles }: Fil
     document,
     ignoresCase: disk?.ignoresCase ?? false,
     async list(directory) {
-      await breath();
+      await yieldIfDue();
       return hostOf(directory).list(directory);
     },
     async read(file) {
       // Read the document before any `await`, during which it could change.
       const text = document(file)?.getText();
       if (text !== undefined) return isTooLarge(text) ? { kind: 'not text', reason: 'too large' } : { kind: 'text', text };
-      await breath();
+      await yieldIfDue();
       return hostOf(file).read(file);
     },
     stat: (place) => hostOf(place).stat(place),

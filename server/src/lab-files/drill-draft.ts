@@ -12,7 +12,7 @@ import { fileStemOf } from '../../../core/text/elixir';
 import type { Range } from '../../../core/text/positions';
 import type { LabFile } from '../../../core/workspace/protocol';
 import { leaderTestOf } from './leader-expression';
-import { headOf, isAlias, todo } from './placeholders';
+import { fileHeaderLines, isAlias, todo } from './placeholders';
 
 /** A finding's location and context. `module` is undefined outside a module, as in a config file. */
 interface Site {
@@ -36,28 +36,28 @@ type Drafter = (site: Site) => Draft | undefined;
 /** The drill generators, by rule id. */
 export const drafters: Readonly<Record<string, Drafter>> = {
   'bootstrap-by-sleep': ({ subject }) => ({ title: `${subject} forms one cluster`, lines: ['scenarios [:boot_together, :meet]'] }),
-  'clock-wall-lease': lease,
-  'election-by-node-order': (site) => election(site, 5, site.range),
-  'election-without-quorum': (site) => election(site, 5),
-  'leader-never-steps-down': (site) => election(site, 5),
-  'global-conflict-message-unhandled': conflict,
-  'global-default-resolver-kills': twoHolders,
-  'global-name-already-started': (site) => named(site, 'starts on every node', [':boot']),
-  'global-singleton-no-takeover': (site) => named(site, 'runs again when its node is lost', [':kill', ':rolling']),
-  'horde-name-conflict-swallowed': conflict,
-  'horde-quorum-not-enforced': (site) => libraryQuorum(site, 3),
-  'horde-quorum-with-auto-members': (site) => libraryQuorum(site, 3),
-  'mnesia-no-partition-strategy': (site) => mnesia(site, 'is one database again after a cut', [':cut']),
-  'mnesia-schema-from-visible-nodes': (site) => mnesia(site, 'is one database after a boot', [':boot', ':boot_together']),
-  'quorum-forgets-self': strictQuorum,
-  'quorum-from-visible-nodes': (site) => election(site, 5),
+  'clock-wall-lease': draftLeaseDrill,
+  'election-by-node-order': (site) => draftElectionDrill(site, 5, site.range),
+  'election-without-quorum': (site) => draftElectionDrill(site, 5),
+  'leader-never-steps-down': (site) => draftElectionDrill(site, 5),
+  'global-conflict-message-unhandled': draftNameConflictDrill,
+  'global-default-resolver-kills': draftUniqueNameDrill,
+  'global-name-already-started': (site) => draftSingletonDrill(site, 'starts on every node', [':boot']),
+  'global-singleton-no-takeover': (site) => draftSingletonDrill(site, 'runs again when its node is lost', [':kill', ':rolling']),
+  'horde-name-conflict-swallowed': draftNameConflictDrill,
+  'horde-quorum-not-enforced': (site) => draftLibraryQuorumDrill(site, 3),
+  'horde-quorum-with-auto-members': (site) => draftLibraryQuorumDrill(site, 3),
+  'mnesia-no-partition-strategy': (site) => draftMnesiaDrill(site, 'is one database again after a cut', [':cut']),
+  'mnesia-schema-from-visible-nodes': (site) => draftMnesiaDrill(site, 'is one database after a boot', [':boot', ':boot_together']),
+  'quorum-forgets-self': draftStrictQuorumDrill,
+  'quorum-from-visible-nodes': (site) => draftElectionDrill(site, 5),
   // With an even number of nodes, both halves pass the check.
-  'quorum-half-is-not-majority': (site) => election(site, 4),
-  'quorum-over-strict': strictQuorum,
-  'register-result-ignored': conflict,
-  'swarm-message-unhandled': conflict,
-  'swarm-static-quorum-misconfigured': (site) => libraryQuorum(site, 5),
-  'syn-wall-clock-conflict': conflict,
+  'quorum-half-is-not-majority': (site) => draftElectionDrill(site, 4),
+  'quorum-over-strict': draftStrictQuorumDrill,
+  'register-result-ignored': draftNameConflictDrill,
+  'swarm-message-unhandled': draftNameConflictDrill,
+  'swarm-static-quorum-misconfigured': (site) => draftLibraryQuorumDrill(site, 5),
+  'syn-wall-clock-conflict': draftNameConflictDrill,
 };
 
 export function draftDrillFile(file: FileFacts, { rule, range }: Pick<LintFinding, 'rule' | 'range'>, code?: Code): LabFile | undefined {
@@ -68,7 +68,7 @@ export function draftDrillFile(file: FileFacts, { rule, range }: Pick<LintFindin
   const { title, lines } = draft;
   return {
     name: `${fileStemOf(module?.name ?? rule.id)}.drill.exs`,
-    text: [...headOf(rule.id, 'drill', lines), `drill "${title}" do`, ...lines.map((line) => `  ${line}`), 'end', ''].join('\n'),
+    text: [...fileHeaderLines(rule.id, 'drill', lines), `drill "${title}" do`, ...lines.map((line) => `  ${line}`), 'end', ''].join('\n'),
   };
 }
 
@@ -80,8 +80,8 @@ const halvesOf = (nodes: number): readonly number[] => [Math.ceil(nodes / 2), Ma
 
 const sizeNote = '# Must be the cluster size that your code expects.';
 
-function election(site: Site, usualSize: number, choice?: Range): Draft {
-  const nodes = statedSize(site) ?? usualSize;
+function draftElectionDrill(site: Site, usualSize: number, choice?: Range): Draft {
+  const nodes = declaredClusterSize(site) ?? usualSize;
   const sides = halvesOf(nodes);
   // `:kill_in_cut` needs five nodes: the larger side must still have a majority after losing its leader, to elect another.
   const faults = nodes >= 5 ? [':cut', ':kill_in_cut'] : [':cut'];
@@ -92,35 +92,38 @@ function election(site: Site, usualSize: number, choice?: Range): Draft {
       `nodes ${nodes}`,
       `split [${sides.join(', ')}]`,
       scenarios(faults),
-      oneLeader(leaderTestOf(site.module, site.code, choice)),
+      atMostOneLeaderLine(leaderTestOf(site.module, site.code, choice)),
     ],
   };
 }
 
 /** Drafts a drill that kills one node. That breaks a quorum of majority + 1 only in clusters of up to four nodes. */
-function strictQuorum(site: Site): Draft | undefined {
-  const nodes = statedSize(site) ?? 3;
+function draftStrictQuorumDrill(site: Site): Draft | undefined {
+  const nodes = declaredClusterSize(site) ?? 3;
   if (nodes < 3 || nodes > 4) return undefined;
   return {
     title: `${site.subject} has a leader after one of ${nodes} nodes is lost`,
-    lines: [sizeNote, `nodes ${nodes}`, scenarios([':kill']), oneLeader(leaderTestOf(site.module, site.code))],
+    lines: [sizeNote, `nodes ${nodes}`, scenarios([':kill']), atMostOneLeaderLine(leaderTestOf(site.module, site.code))],
   };
 }
 
 /** Drafts a drill only for a leader lease. For other leases, the drill could not query the holder. */
-function lease(site: Site): Draft | undefined {
+function draftLeaseDrill(site: Site): Draft | undefined {
   const test = leaderTestOf(site.module, site.code);
   if (!test) return undefined;
-  return { title: `${site.subject} has one leader when a clock jumps`, lines: [scenarios([':clock', ':freeze']), oneLeader(test)] };
+  return {
+    title: `${site.subject} has one leader when a clock jumps`,
+    lines: [scenarios([':clock', ':freeze']), atMostOneLeaderLine(test)],
+  };
 }
 
-const oneLeader = (test = todo('a call that returns true only on the leader')): string => `at_most_one "leader", ${test}`;
+const atMostOneLeaderLine = (test = todo('a call that returns true only on the leader')): string => `at_most_one "leader", ${test}`;
 
 /**
  * Returns the cluster size declared in a module attribute such as `@cluster_size`. The drill must use it: with another size, even a correct
  * quorum would fail.
  */
-function statedSize({ module }: Site): number | undefined {
+function declaredClusterSize({ module }: Site): number | undefined {
   const sizes = [...(module?.attributes ?? [])].flatMap(([name, [value]]) =>
     value?.kind === 'integer' && /^(?:cluster_size|(?:total|expected|num)_nodes|(?:expected_)?node_count)$/.test(name) ? value.value : [],
   );
@@ -128,8 +131,8 @@ function statedSize({ module }: Site): number | undefined {
 }
 
 /** Drafts a drill for a process with a cluster-wide name. The process must be running before the fault. */
-function named(site: Site, claim: string, faults: readonly string[]): Draft {
-  const name = clusterName(site);
+function draftSingletonDrill(site: Site, claim: string, faults: readonly string[]): Draft {
+  const name = registeredNameSource(site);
   const setup = name === undefined ? [`setup ${todo(`start ${site.subject} under its cluster-wide name`)}`] : [];
   return {
     title: `${site.subject} ${claim}`,
@@ -143,8 +146,8 @@ const startNote = '# If the application does not start this process by itself, s
  * Drafts a drill that looks for a duplicate process after the heal. It omits `unique_name`, which would never pass: even with the fix, each
  * side of a cut registers the name.
  */
-function conflict(site: Site): Draft {
-  const name = clusterName(site);
+function draftNameConflictDrill(site: Site): Draft {
+  const name = registeredNameSource(site);
   const rest =
     name === undefined
       ? ['# Runs on every node, also during the cut.', `always "it runs", ${todo('find or start the named process, and return true')}`]
@@ -152,20 +155,20 @@ function conflict(site: Site): Draft {
   return { title: `${site.subject} has one process for each name after a heal`, lines: [scenarios([':cut', ':meet']), ...rest] };
 }
 
-function twoHolders(site: Site): Draft {
-  const name = clusterName(site);
+function draftUniqueNameDrill(site: Site): Draft {
+  const name = registeredNameSource(site);
   return {
     title: `${site.subject} has no second process that a heal would kill`,
     lines: [
       scenarios([':cut', ':meet']),
-      ...(name === undefined ? conflict(site).lines.slice(1) : [startNote]),
+      ...(name === undefined ? draftNameConflictDrill(site).lines.slice(1) : [startNote]),
       '# Remove this once a resolver merges the two processes.',
       `unique_name ${name ?? todo('the name that it registers')}`,
     ],
   };
 }
 
-function libraryQuorum({ subject }: Site, nodes: number): Draft {
+function draftLibraryQuorumDrill({ subject }: Site, nodes: number): Draft {
   const sides = halvesOf(nodes);
   return {
     title: `${subject} runs a child on one side of a ${sides.join(' | ')} split`,
@@ -179,7 +182,7 @@ function libraryQuorum({ subject }: Site, nodes: number): Draft {
   };
 }
 
-function mnesia({ subject }: Site, claim: string, faults: readonly string[]): Draft {
+function draftMnesiaDrill({ subject }: Site, claim: string, faults: readonly string[]): Draft {
   return {
     title: `Mnesia of ${subject} ${claim}`,
     lines: [scenarios(faults), '# If the application does not create its tables when it starts, create them in `setup`.'],
@@ -190,7 +193,7 @@ function mnesia({ subject }: Site, claim: string, faults: readonly string[]): Dr
  * Returns, as Elixir source, the name that the module registers nearest to the finding. Undefined if there is none, or it is not a
  * constant.
  */
-function clusterName({ file, module, range }: Site): string | undefined {
+function registeredNameSource({ file, module, range }: Site): string | undefined {
   if (!module) return undefined;
   // For libraries with several registries or scopes, a drill identifies a name as `{registry, key}`.
   const isScoped = (registry: string) => registry === 'Horde.Registry' || registry === ':syn';

@@ -5,9 +5,11 @@ import type { Expr } from '../../../core/elixir/ir';
 import type { Range } from '../../../core/text/positions';
 import { isAlias } from './placeholders';
 
-const role = '(?:the_|current_|cluster_)?(?:leader|master|primary|coordinator|leading|in_charge)(?:_node)?';
+const leaderWordPattern = '(?:the_|current_|cluster_)?(?:leader|master|primary|coordinator|leading|in_charge)(?:_node)?';
 /** Matches names that ask whether this node leads: `leader?`, `is_leader`, `am_i_master?`, but not `has_leader?` or `leader_alive?`. */
-const asksForRole = new RegExp(`^(?:(?:is|am|am_i|i_am|node_is|this_node_is)_${role}\\??|${role}\\?)$`);
+const leaderPredicatePattern = new RegExp(
+  `^(?:(?:is|am|am_i|i_am|node_is|this_node_is)_${leaderWordPattern}\\??|${leaderWordPattern}\\?)$`,
+);
 
 /**
  * Looks for a leader predicate in `module`, or else in the one calling module that has one. `choice` is the range of the expression that
@@ -15,7 +17,7 @@ const asksForRole = new RegExp(`^(?:(?:is|am|am_i|i_am|node_is|this_node_is)_${r
  */
 export function leaderTestOf(module: ModuleDef | undefined, code: Code | undefined, choice?: Range): string | undefined {
   if (!module) return undefined;
-  const own = predicateOf(module) ?? (choice && returnedChoice(module, choice));
+  const own = predicateOf(module) ?? (choice && leaderTestFromReturnValue(module, choice));
   if (own) return own;
   const words = [module.name.slice(module.name.lastIndexOf('.') + 1), /lead|master|primary|coordinator|in_charge/] as const;
   const callers = code?.gather(words, predicatesIn).filter(({ callees }) => callees.has(module.name)) ?? [];
@@ -32,7 +34,7 @@ const publicFunctions = ({ functions }: ModuleDef): readonly FunctionDef[] =>
   functions.filter(({ kind, callback }) => (kind === 'def' || kind === 'defdelegate') && callback === undefined);
 
 function predicateOf(module: ModuleDef): string | undefined {
-  const predicates = publicFunctions(module).filter(({ name }) => asksForRole.test(name));
+  const predicates = publicFunctions(module).filter(({ name }) => leaderPredicatePattern.test(name));
   const plain = predicates.find(({ minArity }) => minArity === 0);
   if (plain) return `${module.name}.${plain.name}()`;
   const isNode = (pattern: Expr | undefined) => pattern?.kind === 'variable' && /^node(?:_name)?$/.test(pattern.name);
@@ -44,7 +46,7 @@ function predicateOf(module: ModuleDef): string | undefined {
  * Builds the leader test from a public function that returns exactly the expression at `range`, which is either the leader node or a
  * comparison with it.
  */
-function returnedChoice(module: ModuleDef, range: Range): string | undefined {
+function leaderTestFromReturnValue(module: ModuleDef, range: Range): string | undefined {
   for (const { name, minArity, clauses } of publicFunctions(module)) {
     const [body] = clauses.map(({ clause }) => clause.body);
     const result = body?.kind === 'block' ? body.body.at(-1) : body;

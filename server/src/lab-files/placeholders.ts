@@ -8,7 +8,7 @@ export const todo = (what: string): string => `raise(${elixirString(`TODO: ${wha
 export const isAlias = (module: string): boolean => /^[A-Z][\w.]*$/.test(module);
 
 /** The comment at the top of the file, and its version. */
-export function headOf(rule: string, command: 'race' | 'drill', lines: readonly string[]): readonly string[] {
+export function fileHeaderLines(rule: string, command: 'race' | 'drill', lines: readonly string[]): readonly string[] {
   const next = lines.some((line) => line.includes('raise("TODO')) ? 'Replace each TODO, then run it' : 'Run it';
   return [
     `# Reproduces a finding of ${rule}.`,

@@ -5,12 +5,12 @@
 import { callsIn, callsTo, type FileFacts, type FunctionClause, type FunctionDef, findFunction, textOf } from '../../../core/elixir/facts';
 import { descendants, type Expr } from '../../../core/elixir/ir';
 import type { LintFinding } from '../../../core/lint/linter';
-import { shapes } from '../../../core/lint/race-shapes';
+import { raceShapesByRule } from '../../../core/lint/race-shapes';
 import { fileStemOf } from '../../../core/text/elixir';
 import type { RaceFile } from '../../../core/workspace/protocol';
-import { headOf, isAlias, todo } from './placeholders';
+import { fileHeaderLines, isAlias, todo } from './placeholders';
 
-const nodeLocal: ReadonlySet<string | undefined> = new Set([':atomics', ':counters', ':persistent_term']);
+const nodeLocalStoreModules: ReadonlySet<string | undefined> = new Set([':atomics', ':counters', ':persistent_term']);
 
 /** The source lines of the race's `setup` block and of the raced call. */
 interface Draft {
@@ -19,7 +19,7 @@ interface Draft {
 }
 
 export function draftRaceFile(file: FileFacts, { rule, range }: Pick<LintFinding, 'rule' | 'range'>): RaceFile | undefined {
-  const shape = shapes[rule.id];
+  const shape = raceShapesByRule[rule.id];
   if (!shape) return undefined;
   const holder = [...file.owners.values()].find(({ clause }) => clause.range.start <= range.start && range.start < clause.range.end);
   if (!holder || !isAlias(holder.def.module.name) || !/^[a-z_]\w*[?!]?$/.test(holder.def.name)) return undefined;
@@ -27,7 +27,8 @@ export function draftRaceFile(file: FileFacts, { rule, range }: Pick<LintFinding
   const { def } = entry ?? holder;
   const { setup, call } = entry ? callOf(file, entry) : { setup: [], call: [todo(`the call that makes ${nameOf(def)} run`)] };
   const isOfOneNode =
-    shape.state === 'node' || (rule.id === 'kv-get-then-put' && callsIn(file, holder).some(({ module }) => nodeLocal.has(module)));
+    shape.state === 'node' ||
+    (rule.id === 'kv-get-then-put' && callsIn(file, holder).some(({ module }) => nodeLocalStoreModules.has(module)));
   const table = shape.state === 'node' ? tableOf(file, holder) : undefined;
   const observe = table ? `Enum.sort(:ets.tab2list(${table}))` : todo('read the state that the calls change');
   const lines = [
@@ -44,7 +45,7 @@ export function draftRaceFile(file: FileFacts, { rule, range }: Pick<LintFinding
   return {
     name: `${fileStemOf(`${def.module.name}.${def.name}`)}.race.exs`,
     text: [
-      ...headOf(rule.id, 'race', lines),
+      ...fileHeaderLines(rule.id, 'race', lines),
       `race "${nameOf(def)} with ${shape.hasReader ? 'a reader' : 'itself'}" do`,
       ...lines,
       'end',

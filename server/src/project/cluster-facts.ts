@@ -1,7 +1,7 @@
 /** Collects a project's facts for a diagnosis: how its cluster forms, its own names, and the findings of the requested rules. */
 import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
 import { formationOf } from '../../../core/project/formation/formation';
-import { ownNamesOf } from '../../../core/project/own-names';
+import { resolvePlaceholderNames } from '../../../core/project/own-names';
 import { exclusionOf } from '../../../core/project/production';
 import { lineStarts, type Range } from '../../../core/text/positions';
 import { nameOf, placeIn } from '../../../core/workspace/places';
@@ -31,7 +31,7 @@ export async function clusterFactsAt(
     name: app && !project.umbrella ? app.name : nameOf(root),
     root: uriOf(root).toString(),
     formation: formationOf(project),
-    names: ownNamesOf(project),
+    names: resolvePlaceholderNames(project),
     evidence: { ...evidence, findings },
   };
 }

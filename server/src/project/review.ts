@@ -1,7 +1,7 @@
 /** Handles the cluster review request: lints every file of a project, and combines the findings with the project's facts. */
 
 import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
-import { folded } from '../../../core/lint/causes';
+import { mergeByCause } from '../../../core/lint/causes';
 import { documentOf } from '../../../core/review/document';
 import type { UncheckedFile } from '../../../core/review/facts';
 import { reviewMarkdown } from '../../../core/review/markdown';
@@ -21,7 +21,7 @@ import { projectAt } from './project-at';
 export async function reviewAt(
   uri: string,
   workspace: Workspace,
-  { linterAt, standingOf, problemOf }: Linting,
+  { linterAt, documentSettingsOf: standingOf, problemOf }: Linting,
   token: CancellationToken,
 ): Promise<ProjectReview | ResponseError<void>> {
   const { projects, files } = workspace;
@@ -33,7 +33,7 @@ export async function reviewAt(
   for (const path of projects.pathsOf(root)) {
     const text = await textOf(files, placeIn(root, path));
     const lintText = text === undefined ? undefined : await linterAt(uriOf(placeIn(root, path)).toString(), true);
-    const found = text === undefined ? [] : folded(lintText?.(text).result.findings ?? []);
+    const found = text === undefined ? [] : mergeByCause(lintText?.(text).result.findings ?? []);
     findings.push(
       ...found.map(({ rule, severity, message, range, loweredFrom }) => ({ rule, severity, message, range, loweredFrom, path })),
     );

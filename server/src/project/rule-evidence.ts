@@ -18,7 +18,7 @@ export interface EvidenceOptions {
 }
 
 /** More findings than this would make the resulting report too long to read. */
-const enough = 200;
+const maxEvidenceFindings = 200;
 
 /** Creates the handler of `netsplit/evidence`, which lints the files with the requested rules, including strict-only ones. */
 export function createEvidence({ linting, filesBelow }: EvidenceOptions) {
@@ -29,7 +29,7 @@ export function createEvidence({ linting, filesBelow }: EvidenceOptions) {
     const folders = linting.folders();
     const found: Evidence['findings'][number][] = [];
     for (const uri of rules.length === 0 ? [] : (files ?? (await filesBelow(folders, isCancelled)).uris)) {
-      if (isCancelled() || found.length >= enough) break;
+      if (isCancelled() || found.length >= maxEvidenceFindings) break;
       const file = placeOf(URI.parse(uri));
       const lintText = await linterAt(uri, true);
       const text = lintText && (await textOf(linting.workspace.files, file));
@@ -43,6 +43,6 @@ export function createEvidence({ linting, filesBelow }: EvidenceOptions) {
       }
     }
     const asked = rules.filter(({ id }) => ids.includes(id));
-    return { rules: [...asked.map(factsOfRule), ...retired.map(factsOfRetired)], findings: found.slice(0, enough) };
+    return { rules: [...asked.map(factsOfRule), ...retired.map(factsOfRetired)], findings: found.slice(0, maxEvidenceFindings) };
   };
 }

@@ -2,7 +2,7 @@
 import { DiagnosticTag, type InitializeParams, MarkupKind } from 'vscode-languageserver';
 import type { InitializationOptions } from '../../../core/workspace/protocol';
 
-export interface Support {
+export interface ClientSupport {
   readonly options: InitializationOptions;
   /** Whether the client pulls diagnostics. If not, the server publishes them. */
   readonly pull: boolean;
@@ -23,7 +23,7 @@ export interface Support {
   readonly unnecessaryTag: boolean;
 }
 
-export function supportOf(params: InitializeParams): Support {
+export function supportOf(params: InitializeParams): ClientSupport {
   const { textDocument, workspace } = params.capabilities;
   const options: unknown = params.initializationOptions;
   // Read the display capabilities from `diagnostic` if the client declares them there, and otherwise from `publishDiagnostics`.

@@ -1,7 +1,7 @@
 import type { Connection } from 'vscode-languageserver';
 
 /** Logs the error if a fire-and-forget promise rejects. */
-export function guard(connection: Connection, what: string, pending: Promise<unknown> | undefined): void {
+export function logRejection(connection: Connection, what: string, pending: Promise<unknown> | undefined): void {
   pending?.catch((error: unknown) => connection.console.error(`${what} failed: ${detailOf(error)}`));
 }
 

@@ -61,7 +61,7 @@ export interface SettingsSource {
 }
 
 /** Fetches settings with `workspace/configuration`, and caches them per resource. */
-export function askedSettings(connection: Connection): SettingsSource {
+export function pulledSettings(connection: Connection): SettingsSource {
   const cache = new Map<string | undefined, Promise<Settings>>();
   return {
     of(uri) {
@@ -84,7 +84,7 @@ export function askedSettings(connection: Connection): SettingsSource {
 /**
  * For clients without `workspace/configuration`: uses the settings from `initializationOptions`, then from the latest change notification.
  */
-export function givenSettings(initial: unknown): SettingsSource {
+export function pushedSettings(initial: unknown): SettingsSource {
   let settings = parseSettings(initial);
   return {
     of: async () => settings,

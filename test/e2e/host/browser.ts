@@ -4,13 +4,13 @@ import path from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { findChromium } from './machine';
 
-const offline = ['--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1', '--disable-background-networking', '--disable-sync'];
+const offlineFlags = ['--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1', '--disable-background-networking', '--disable-sync'];
 
 /** A container has no sandbox and no GPU, and no page needs WebGL. */
-const contained = ['--no-sandbox', '--disable-gpu', '--disable-software-rasterizer'];
+const containerFlags = ['--no-sandbox', '--disable-gpu', '--disable-software-rasterizer'];
 
 /** Saves CPU: frames are rendered in software, and pages are too short-lived for TurboFan and parallel GC to pay off. */
-const cheap = ['--disable-smooth-scrolling', '--js-flags=--no-turbofan --single-threaded-gc --min-semi-space-size=32'];
+const lowCpuFlags = ['--disable-smooth-scrolling', '--js-flags=--no-turbofan --single-threaded-gc --min-semi-space-size=32'];
 
 /**
  * VS Code defers most of its startup until the page is idle, which takes minutes on a busy machine. Without the idle callback API, as in
@@ -36,7 +36,7 @@ export async function startBrowser(flags: readonly string[] = []): Promise<Brows
   if (!executablePath) throw new Error('There is no Chromium: install it, or say where it is in CHROMIUM_PATH.');
   const browser = await chromium.launch({
     executablePath,
-    args: [...offline, ...contained, ...cheap, ...flags],
+    args: [...offlineFlags, ...containerFlags, ...lowCpuFlags, ...flags],
     // Playwright's default --disable-dev-shm-usage passes frames and messages through files on disk.
     ignoreDefaultArgs: hasSharedMemory() ? ['--disable-dev-shm-usage'] : [],
   });
@@ -55,7 +55,7 @@ function hasSharedMemory(): boolean {
  * Turns off round corners, shadows and spinners, which dominate rendering time or force 60 frames a second. The layout and the extension's
  * webviews, which are iframes, are unaffected.
  */
-export async function drawPlainly(page: Page): Promise<void> {
+export async function disableVisualEffects(page: Page): Promise<void> {
   const plain = ['border-radius: 0', 'box-shadow: none', 'backdrop-filter: none'].map((rule) => `${rule} !important;`).join(' ');
   const css = `* { ${plain} } .progress-bit, .codicon, .codicon::before { animation: none !important; }`;
   await page.addInitScript(`if (window === top) {
@@ -69,7 +69,7 @@ export async function drawPlainly(page: Page): Promise<void> {
  * Saves a screenshot in `out/screenshots` for manual inspection. Uses CDP, because Playwright's screenshot visits every frame and
  * compresses harder.
  */
-export async function keepPicture(page: Page, name: string): Promise<void> {
+export async function saveScreenshot(page: Page, name: string): Promise<void> {
   const session = await page.context().newCDPSession(page);
   const { data } = await session.send('Page.captureScreenshot', { optimizeForSpeed: true });
   await session.detach();

@@ -8,16 +8,16 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { format, parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
-import { drawPlainly, startBrowser } from './browser';
+import { disableVisualEffects, startBrowser } from './browser';
 import { createProfile } from './profile';
-import { type Opened, type Profile, pageAddress, remoteUri, type Server, scratchFolder, startServer } from './server';
+import { type OpenTarget, type Profile, pageAddress, remoteUri, type Server, scratchFolder, startServer } from './server';
 
 const usage = 'Usage: launcher --extensionDevelopmentPath=FOLDER --extensionTestsPath=FILE [--user-data-dir=… --extensions-dir=…] [FOLDER]';
 
 /** Exit code when the tests could not run to their end. */
 const didNotRun = 70;
 
-const limit = 900_000;
+const testTimeoutMs = 900_000;
 
 const { values, positionals } = parseArgs({
   strict: false,
@@ -42,14 +42,14 @@ async function main(): Promise<number> {
   const browser = await startBrowser();
   cleanups.push(() => browser.close());
   const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
-  await drawPlainly(page);
+  await disableVisualEffects(page);
   const payload = [
     ['extensionDevelopmentPath', remoteUri(server, fromUri(extensionDevelopmentPath))],
     ['extensionTestsPath', remoteUri(server, fromUri(extensionTestsPath))],
     ['skipWelcome', 'true'],
     ...(values['disable-extensions'] ? [['disableExtensions', 'true'] as const] : []),
   ] as const;
-  return exitCode(page, server, { ...opened(positionals.map(fromUri)), payload });
+  return exitCode(page, server, { ...parseOpenTarget(positionals.map(fromUri)), payload });
 }
 
 function profileOf(): Profile {
@@ -59,7 +59,7 @@ function profileOf(): Profile {
 }
 
 /** Converts the positional arguments to the folder or workspace to open. Throws if there are several. */
-function opened(paths: readonly string[]): Opened {
+function parseOpenTarget(paths: readonly string[]): OpenTarget {
   const [first, ...others] = paths.map((file) => path.resolve(file));
   if (others.length > 0) throw new Error(`One folder or workspace can be opened, not ${paths.length}.`);
   if (first === undefined) return {};
@@ -71,22 +71,22 @@ function fromUri(file: string): string {
 }
 
 /** Runs the tests in the page and returns what VS Code would exit with. */
-async function exitCode(page: Page, server: Server, what: Opened): Promise<number> {
+async function exitCode(page: Page, server: Server, what: OpenTarget): Promise<number> {
   const { promise, resolve, reject } = withResolvers<number>();
-  const timer = setTimeout(() => reject(new Error(`The tests did not end within ${limit} ms.`)), limit);
+  const timer = setTimeout(() => reject(new Error(`The tests did not end within ${testTimeoutMs} ms.`)), testTimeoutMs);
   page.on('crash', () => reject(new Error('The page of the workbench crashed.')));
   await page.exposeFunction('codeAutomationExit', (code: unknown) => resolve(typeof code === 'number' ? code : didNotRun));
   await page.exposeFunction('codeAutomationLog', (kind: string, parts: readonly unknown[]) => {
     const stream = kind === 'error' || kind === 'warn' ? process.stderr : process.stdout;
     const text = format(...parts);
-    if (!isChatter(text)) stream.write(`${text}\n`);
+    if (!isWorkbenchLog(text)) stream.write(`${text}\n`);
   });
   await page.goto(pageAddress(server, what), { waitUntil: 'commit' });
   return promise.finally(() => clearTimeout(timer));
 }
 
 /** Whether a console line is the workbench's own logging, which is mixed with the extension host's output. */
-function isChatter(text: string): boolean {
+function isWorkbenchLog(text: string): boolean {
   if (/^Creation of workbench contribution|authentication provider 'github'/.test(text)) return true;
   return /^(?:Resolv(?:ing|ed) connection token|Creating a socket|Ignoring fetching additional|Updating additional builtin|\[AgentHost|\[reconnection|\[Service Worker|\[AccountPolicyGate)/.test(
     text,

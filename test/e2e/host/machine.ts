@@ -1,26 +1,26 @@
 /** Checks the prerequisites of the browser tests: Chromium and the VS Code server. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { findInstallation, unsupported } from './install';
+import { findInstallation, unsupportedReason } from './install';
 
-export { install, unsupported } from './install';
+export { install, unsupportedReason } from './install';
 
 export const debianPackages = ['chromium-headless-shell', 'fonts-liberation'];
 
 /** In order of preference: the headless shell uses less CPU. */
-const names = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
+const browserNames = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
 
 /** Returns the browser's executable: CHROMIUM_PATH if set, else the first match on the PATH. */
 export function findChromium(): string | undefined {
   const asked = process.env.CHROMIUM_PATH;
   const folders = (process.env.PATH ?? '').split(path.delimiter).filter(Boolean);
-  const candidates = asked ? [asked] : names.flatMap((name) => folders.map((folder) => path.join(folder, name)));
+  const candidates = asked ? [asked] : browserNames.flatMap((name) => folders.map((folder) => path.join(folder, name)));
   return candidates.find((file) => existsSync(file));
 }
 
 /** Why the tests cannot run now; undefined when they can. */
 export function missing(): string | undefined {
-  const reason = unsupported();
+  const reason = unsupportedReason();
   if (reason) return reason;
   return chromiumMissing() ?? (findInstallation() ? undefined : 'the VS Code server is not installed');
 }

@@ -23,7 +23,7 @@ const language = {
 };
 
 /** Writes the extension into `folder` and returns its VSIX. VS Code reads only `extension/` in it. */
-export function packageNeighbour(folder: string): string {
+export function packageGrammarExtension(folder: string): string {
   const vsix = path.join(folder, 'neighbour.vsix');
   const files = {
     'extension/elixir.json': readFileSync('node_modules/tm-grammars/grammars/elixir.json'),

@@ -6,7 +6,7 @@ import type { Profile } from './server';
 export type Settings = Readonly<Record<string, unknown>>;
 
 /** Turns off prompts, updates, telemetry and animations. */
-export const quiet: Settings = {
+export const quietSettings: Settings = {
   'chat.commandCenter.enabled': false,
   'chat.disableAIFeatures': true,
   'editor.accessibilitySupport': 'off',
@@ -43,5 +43,5 @@ export function createProfile(folder: string, settings: Settings = {}): Profile 
 export function writeSettings({ userData }: Profile, settings: Settings): void {
   const file = path.join(userData, 'User/settings.json');
   mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, JSON.stringify({ ...quiet, ...settings }, null, 2));
+  writeFileSync(file, JSON.stringify({ ...quietSettings, ...settings }, null, 2));
 }

@@ -32,7 +32,7 @@ export interface Server {
 }
 
 /** The path of the folder or workspace file that a workbench page opens. */
-export interface Opened {
+export interface OpenTarget {
   readonly folder?: string | undefined;
   readonly workspace?: string | undefined;
   /** Extra key-value options for the workbench, such as `extensionTestsPath`. */
@@ -101,7 +101,7 @@ export async function installExtension(vsix: string, profile: Profile): Promise<
 }
 
 /** The address of a workbench page. */
-export function pageAddress({ origin }: Server, { folder, workspace, payload = [] }: Opened): string {
+export function pageAddress({ origin }: Server, { folder, workspace, payload = [] }: OpenTarget): string {
   const query = new URLSearchParams();
   if (workspace) query.set('workspace', workspace);
   else if (folder) query.set('folder', folder);

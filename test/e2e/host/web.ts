@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { findInstallation } from './install';
-import { quiet } from './profile';
+import { quietSettings } from './profile';
 
 export interface WebOptions {
   /** Folder of the extension. */
@@ -35,7 +35,7 @@ const types: Readonly<Record<string, string>> = {
 const workbenchScript = 'out/vs/code/browser/workbench/workbench.js';
 
 /** Pairs of patched and original code. code-server's patches bind the page to its server; reverting them makes it standalone. */
-const ties = [
+const codeServerPatches = [
   ['{...JSON.parse(o),remoteAuthority:location.host}', '{...JSON.parse(o)}'],
   [
     'get userRoamingDataHome(){return ze(P.file(this.userDataPath).with({scheme:J.vscodeRemote}),"User")}',
@@ -51,7 +51,7 @@ export async function startWebServer({ extension, tests, onResults }: WebOptions
   const installation = findInstallation();
   if (!installation) throw new Error('There is no VS Code server: run npm run test:all, which installs it first.');
   const vscode = path.resolve(path.dirname(installation.server), '..');
-  const workbench = untied(readFileSync(path.join(vscode, workbenchScript), 'utf8'));
+  const workbench = revertPatches(readFileSync(path.join(vscode, workbenchScript), 'utf8'));
 
   const server = createServer((request, response) => {
     const { pathname } = new URL(request.url ?? '/', 'http://127.0.0.1');
@@ -75,8 +75,8 @@ export async function startWebServer({ extension, tests, onResults }: WebOptions
   return { origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, stop };
 }
 
-function untied(script: string): string {
-  return ties.reduce((text, [theirs, own]) => {
+function revertPatches(script: string): string {
+  return codeServerPatches.reduce((text, [theirs, own]) => {
     if (text.split(theirs).length !== 2) throw new Error(`This version of code-server has another workbench: ${theirs} is not there once.`);
     return text.replace(theirs, () => own);
   }, script);
@@ -87,7 +87,7 @@ function page(origin: string): string {
   const at = (pathname: string) => ({ scheme: 'http', authority: host, path: pathname });
   const configuration = {
     productConfiguration: { nameShort: 'Code', nameLong: 'Code', enableTelemetry: false, extensionsGallery: {} },
-    configurationDefaults: quiet,
+    configurationDefaults: quietSettings,
     webviewEndpoint: `${origin}/vscode/out/vs/workbench/contrib/webview/browser/pre`,
     folderUri: { scheme: 'tmp', path: '/shop' },
     userDataPath: '/user-data',

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readSituation } from '../../../design/decide/situation';
 import { storedAnswers } from '../../support/stored-answers';
-import { design, fileWith, previewButton } from '../design-window';
+import { designPage, previewButton, waitForFileText } from '../design-window';
 import { reloadWithTab } from '../reload';
 import { folder, story, workbench } from '../window';
 
@@ -53,31 +53,31 @@ step('common search words find the wizard in the palette and the use case in its
 step('picking a use case opens the design page with a recommendation', async () => {
   await workbench.run('Netsplit: CAP Design Wizard');
   await workbench.pick('Stock, seats, quotas');
-  await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
+  await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   await tab('Design: Stock, seats, quotas').waitFor();
   await workbench.picture('design-page');
 });
 
 step('the wizard recommends Postgres with a database and Raft without, and opens the partition simulator', async () => {
-  await design().getByRole('textbox', { name: 'What do you call it?' }).fill('seat reservations');
+  await designPage().getByRole('textbox', { name: 'What do you call it?' }).fill('seat reservations');
   await tab('Design: Seat reservations').waitFor();
-  await design().getByRole('button', { name: 'What do you already run?' }).click();
-  const runs = design().getByRole('group', { name: 'What do you already run?' });
+  await designPage().getByRole('button', { name: 'What do you already run?' }).click();
+  const runs = designPage().getByRole('group', { name: 'What do you already run?' });
   const postgres = runs.getByRole('checkbox', { name: 'Postgres' }).locator('xpath=..');
   await postgres.click();
-  await design().getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
+  await designPage().getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
   await postgres.click();
   await runs.getByRole('button', { name: 'No database or service' }).click();
-  await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
-  await design().getByRole('button', { name: 'Simulate a partition' }).click();
+  await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
+  await designPage().getByRole('button', { name: 'Simulate a partition' }).click();
   await workbench.page.locator('.tab.active', { hasText: 'Partition Simulator' }).waitFor();
-  await design().getByRole('heading', { level: 1, name: 'Partition simulator' }).waitFor();
+  await designPage().getByRole('heading', { level: 1, name: 'Partition simulator' }).waitFor();
   await workbench.run('View: Close Editor');
 });
 
 step('the files are previewed before anything is changed', async () => {
   const mixFile = readFileSync(path.join(folder, 'mix.exs'), 'utf8');
-  await design().getByRole('button', { name: 'Create the files' }).click();
+  await designPage().getByRole('button', { name: 'Create the files' }).click();
   await workbench.page.locator('.tab.active', { hasText: 'Proposed Changes' }).waitFor();
   assert.equal(readFileSync(path.join(folder, 'mix.exs'), 'utf8'), mixFile);
   await workbench.picture('design-created');
@@ -87,9 +87,9 @@ step('the files are previewed before anything is changed', async () => {
 });
 
 step('a decision is saved to project-learnings.md or as a numbered decision record', async () => {
-  await design().getByRole('button', { name: 'Save the decision' }).click();
+  await designPage().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
-  const text = await fileWith('project-learnings.md', 'netsplit:end decision/seat-reservations');
+  const text = await waitForFileText('project-learnings.md', 'netsplit:end decision/seat-reservations');
   assert.deepEqual(storedAnswers(text)[0]?.answers, {
     app: 'inventory',
     network: 'private',
@@ -97,9 +97,9 @@ step('a decision is saved to project-learnings.md or as a numbered decision reco
     name: 'seat reservations',
     runs: ['none'],
   });
-  await design().getByRole('button', { name: 'Save the decision' }).click();
+  await designPage().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('docs/decisions/0001-seat-reservations.md');
-  assert.match(await fileWith('docs/decisions/0001-seat-reservations.md', '## Decision Outcome'), /Raft/);
+  assert.match(await waitForFileText('docs/decisions/0001-seat-reservations.md', '## Decision Outcome'), /Raft/);
   await workbench.page.locator('.tab.active', { hasText: '0001-seat-reservations.md' }).waitFor();
   await workbench.run('View: Close Editor');
 });
@@ -108,32 +108,32 @@ step('the design page and its answers survive a window reload', async () => {
   await reloadWithTab(workbench.page, 'Design: Seat reservations');
   // VS Code persists the active tab only after a few seconds, so select it again.
   await tab('Design: Seat reservations').click();
-  await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
-  assert.equal(await design().getByRole('textbox', { name: 'What do you call it?' }).inputValue(), 'seat reservations');
+  await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
+  assert.equal(await designPage().getByRole('textbox', { name: 'What do you call it?' }).inputValue(), 'seat reservations');
   await tab('Design: Seat reservations').waitFor();
 });
 
 step('an option other than the recommended one can be saved', async () => {
-  await design()
+  await designPage()
     .getByRole('radio', { name: /^Postgres:/ })
     .click();
-  await design().getByRole('button', { name: 'Save the decision' }).click();
+  await designPage().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
   await workbench.page.getByRole('dialog').getByRole('button', { name: 'Replace' }).click();
-  const [stored] = storedAnswers(await fileWith('project-learnings.md', 'Recommended instead'));
+  const [stored] = storedAnswers(await waitForFileText('project-learnings.md', 'Recommended instead'));
   assert.equal(readSituation(stored?.answers).situation.option, 'postgres');
-  await design().getByRole('button', { name: 'Back to Raft with :ra' }).click();
-  await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
+  await designPage().getByRole('button', { name: 'Back to Raft with :ra' }).click();
+  await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
 });
 
 step('a saved decision is opened again, with the option that was picked', async () => {
   await workbench.run('View: Close All Editors');
   await workbench.run('Netsplit: CAP Design Wizard');
   await workbench.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: 'Seat reservations' }).click();
-  await design().getByText('Saved in project-learnings.md on 2').waitFor();
-  await design().getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
-  await design().getByText('Not the recommended option.').waitFor();
-  await design().getByText('was saved as “Postgres”. Today’s advice differs').waitFor();
+  await designPage().getByText('Saved in project-learnings.md on 2').waitFor();
+  await designPage().getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
+  await designPage().getByText('Not the recommended option.').waitFor();
+  await designPage().getByText('was saved as “Postgres”. Today’s advice differs').waitFor();
   await workbench.run('View: Close All Editors');
 });
 
@@ -142,11 +142,11 @@ step('the two-leaders investigation is saved with lint findings as evidence', as
   await workbench.pick('A symptom');
   await workbench.page.getByPlaceholder('Which symptom do you see?').waitFor();
   await workbench.pick('Two leaders, or a singleton runs twice');
-  await design().getByText('Inventory.Leader, :leader?').waitFor();
+  await designPage().getByText('Inventory.Leader, :leader?').waitFor();
   await workbench.picture('investigation');
-  await design().getByRole('button', { name: 'Save the investigation' }).click();
+  await designPage().getByRole('button', { name: 'Save the investigation' }).click();
   await workbench.line('## Bug investigation: Two leaders').waitFor();
-  const text = await fileWith('project-learnings.md', 'netsplit:end investigation/duplicate-leaders');
+  const text = await waitForFileText('project-learnings.md', 'netsplit:end investigation/duplicate-leaders');
   assert.match(text, /### Evidence\n[\s\S]*- `lib\/inventory\/leader\.ex`, line \d+: .*\(`election-without-quorum`\)/);
   for (const part of [/in IEx on one of the nodes/, /partition-test/, /Before:[\s\S]*After:/]) assert.match(text, part);
   await workbench.picture('investigation-written');
@@ -158,7 +158,7 @@ step('Write a Baseline hides the findings, and asks before it replaces the file'
   await workbench.run('Netsplit: Write a Baseline');
   const written = workbench.messages().filter({ hasText: 'findings written to netsplit-baseline.json' });
   await written.waitFor();
-  await fileWith('.netsplit.json', '"baseline": "netsplit-baseline.json"');
+  await waitForFileText('.netsplit.json', '"baseline": "netsplit-baseline.json"');
   await workbench.underlined('error').waitFor({ state: 'hidden' });
   await workbench.run('Notifications: Clear All Notifications');
   await workbench.run('Netsplit: Write a Baseline');

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { fileWith, design as shown } from '../design-window';
+import { designPage as shown, waitForFileText } from '../design-window';
 import { reloadWithTab } from '../reload';
 import { folder, story, workbench } from '../window';
 
@@ -71,7 +71,7 @@ step('evidence links open the log and the project file at the right line', async
 
 step('the diagnosis is saved as a bug investigation', async () => {
   await shown().getByRole('button', { name: 'Save the investigation' }).click();
-  const text = await fileWith('project-learnings.md', 'netsplit:end investigation/log/');
+  const text = await waitForFileText('project-learnings.md', 'netsplit:end investigation/log/');
   assert.match(
     text,
     /### Evidence\n[\s\S]*line 3 of the log[\s\S]*System NOT running to use fully qualified hostnames[\s\S]*### Verification/,

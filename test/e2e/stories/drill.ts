@@ -4,15 +4,15 @@ import { cpSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { ignoreFilter } from '../../../core/text/ignore-filter';
 import { labEnv, temporaryDirectory, writeProject } from '../../support/lab';
-import { design as shown } from '../design-window';
-import { closeDrillPage, dialog, expand, problem, row, runItem, slow } from '../testing-view';
+import { designPage as shown } from '../design-window';
+import { closeDrillPage, dialog, expand, labTimeout, problem, row, runItem } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
 
 /** Mix writes this file whenever it loads the project. */
-const loaded = path.join(temporaryDirectory(), 'loaded');
+const loadMarkerFile = path.join(temporaryDirectory(), 'loaded');
 const history = path.join(temporaryDirectory(), 'history.json');
 const drillFile = 'test/netsplit/election_leader.drill.exs';
-const mine = 'drill "my own" do\n  scenarios [:boot]\nend\n';
+const existingDrill = 'drill "my own" do\n  scenarios [:boot]\nend\n';
 const name = 'Election.Leader has one leader in a 3 | 2 split';
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
@@ -29,7 +29,10 @@ const step = story('drill', {
   prepare() {
     for (const part of ['lib', 'config']) cpSync(`examples/election/${part}`, path.join(folder, part), { recursive: true });
     const mixExs = readFileSync('examples/election/mix.exs', 'utf8').replace(ignoreFilter, '');
-    writeProject({ 'mix.exs': `File.write!("${loaded}", "")\n${mixExs}`, [drillFile]: mine, '.vscode/settings.json': '{}' }, folder);
+    writeProject(
+      { 'mix.exs': `File.write!("${loadMarkerFile}", "")\n${mixExs}`, [drillFile]: existingDrill, '.vscode/settings.json': '{}' },
+      folder,
+    );
   },
 });
 
@@ -48,13 +51,13 @@ step('Run this on real nodes writes a second drill file, and runs nothing before
   for (const text of [folder, 'MIX_ENV=dev', 'Mail, HTTP calls and other stores']) await dialog().getByText(text).waitFor();
   await workbench.line('at_most_one "leader", Election.leader?()').waitFor();
   await workbench.picture('drill-confirmation');
-  assert.equal(readFileSync(path.join(folder, drillFile), 'utf8'), mine);
-  assert.equal(existsSync(loaded), false);
+  assert.equal(readFileSync(path.join(folder, drillFile), 'utf8'), existingDrill);
+  assert.equal(existsSync(loadMarkerFile), false);
 });
 
 step('a drill that finds two leaders fails its test, adds a diagnostic, and shows a page that the light bulb reopens', async () => {
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
-  await heading().waitFor(slow);
+  await heading().waitFor(labTimeout);
   await shown().getByText(name).waitFor();
   await expand('election_leader_2.drill.exs');
   await row(/has one leader.*Failed/).waitFor();
@@ -107,7 +110,7 @@ step('a drill with steps runs from the Testing view, and fails at the line of it
   writeProject({ [file]: text }, folder);
   await expand('failover.drill.exs');
   await runItem('only a majority has a leader');
-  await row(/only a majority has a leader.*Failed/).waitFor(slow);
+  await row(/only a majority has a leader.*Failed/).waitFor(labTimeout);
   await shown()
     .getByRole('button', { name: `${file}:${line}` })
     .first()

@@ -9,7 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Locator } from 'playwright-core';
 import { netsplit, write } from '../../cli/netsplit';
-import { type Shape, shapes, shapesProject } from '../../support/edit-shapes';
+import { type EditShape, shapes, shapesProject } from '../../support/edit-shapes';
 import { oneCause } from '../../support/one-cause';
 import { scratchFolder } from '../host/server';
 import { folder, story, workbench } from '../window';
@@ -52,7 +52,7 @@ type Texts = Readonly<Record<string, string>>;
 const textsIn = (root: string, files: Texts): Texts =>
   Object.fromEntries(Object.keys(files).map((file) => [file, readFileSync(path.join(root, file), 'utf8')]));
 
-async function byCommandLine(files: Texts, file: string, line: number): Promise<Texts> {
+async function applyWithCli(files: Texts, file: string, line: number): Promise<Texts> {
   write(copy, files);
   const { status, stderr } = await netsplit(['check', '--apply-suggestion', `${file}:${line}`], { cwd: copy });
   assert.equal(status, 0, stderr);
@@ -61,7 +61,7 @@ async function byCommandLine(files: Texts, file: string, line: number): Promise<
   return texts;
 }
 
-const unsaved = (): Locator => workbench.page.locator('.activitybar .badge[aria-label*="unsaved file"]');
+const unsavedBadge = (): Locator => workbench.page.locator('.activitybar .badge[aria-label*="unsaved file"]');
 
 /** Repeats Save All until the files on disk match `expected`, because edits are applied asynchronously. */
 async function untilSaved(project: string, expected: Texts): Promise<void> {
@@ -73,7 +73,7 @@ async function untilSaved(project: string, expected: Texts): Promise<void> {
   }
   for (const [file, text] of Object.entries(read())) assert.equal(text, expected[file]);
   // Wait for the save to end: an undo during it would not reach the disk. The badge also counts unsaved files without a tab.
-  await unsaved().waitFor({ state: 'hidden' });
+  await unsavedBadge().waitFor({ state: 'hidden' });
 }
 
 /** Puts the caret into the first occurrence of `part`. Returns its line. */
@@ -89,11 +89,11 @@ async function goTo(text: string, part: string): Promise<number> {
   return lines.length;
 }
 
-async function take({ file, at, title }: Shape): Promise<number> {
+async function applyQuickFix({ file, at, title }: EditShape): Promise<number> {
   await workbench.editor.locator('.squiggly-error, .squiggly-warning, .squiggly-info').first().waitFor();
   const line = await goTo(shapesProject[file] ?? '', at);
   await workbench.quickFix(title);
-  await workbench.preview.or(unsaved()).filter({ visible: true }).waitFor();
+  await workbench.preview.or(unsavedBadge()).filter({ visible: true }).waitFor();
   if (await workbench.preview.isVisible()) await workbench.endPreview('Apply');
   return line;
 }
@@ -104,7 +104,7 @@ for (const [name, shape] of Object.entries(shapes)) {
     const { file, alsoOpen, stops = [] } = shape;
     const before = textsIn(path.join(folder, 'shop'), shapesProject);
     for (const each of [...(alsoOpen ? [alsoOpen] : []), file]) await workbench.open(path.basename(each));
-    const expected = await byCommandLine(before, file, await take(shape));
+    const expected = await applyWithCli(before, file, await applyQuickFix(shape));
     await untilSaved('shop', expected);
     if (stops.length === 0) {
       const changed = Object.keys(before).filter((each) => expected[each] !== before[each]);
@@ -146,7 +146,7 @@ step('findings with one cause are grouped as one problem, and a secondary locati
   await workbench.page.locator('.action-widget .action', { hasText: 'Disable' }).first().waitFor();
   await workbench.picture('bulb at another place');
   await workbench.choose('Start it after');
-  await untilSaved('zones', await byCommandLine(oneCause, 'lib/zones.ex', 8));
+  await untilSaved('zones', await applyWithCli(oneCause, 'lib/zones.ex', 8));
   await problem('Also in 1 more place.').waitFor();
 });
 

@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { labEnv, mixExs, writeProject } from '../../support/lab';
-import { design as shown } from '../design-window';
-import { closeDrillPage, dialog, expand, row, runItem, slow } from '../testing-view';
+import { designPage as shown } from '../design-window';
+import { closeDrillPage, dialog, expand, labTimeout, row, runItem } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
 
 const poll = (name: string, more = '') => ({
@@ -58,7 +58,7 @@ async function setScenario(scenario: string): Promise<void> {
   });
 }
 
-const answer = (name: string) => dialog().getByRole('button', { name, exact: true }).click(slow);
+const answer = (name: string) => dialog().getByRole('button', { name, exact: true }).click(labTimeout);
 const button = (name: string) => shown().getByRole('button', { name });
 const progress = () => workbench.page.locator('.statusbar').getByText(/Drills: /);
 
@@ -69,7 +69,7 @@ step('a drill with nothing to check is marked skipped, and ignores drill files a
   await row('poll.drill.exs').waitFor();
   await runItem('Drill the application');
   await answer('Run');
-  await row('Drill the application (survived, nothing checked)').locator('.codicon-testing-skipped-icon').waitFor(slow);
+  await row('Drill the application (survived, nothing checked)').locator('.codicon-testing-skipped-icon').waitFor(labTimeout);
   await button('Explore the application').waitFor();
   assert.equal(await shown().locator('.good').count(), 0);
   assert.doesNotMatch(String(await shown().locator('main').textContent()), /--[a-z]/);
@@ -81,7 +81,7 @@ step('Explore the application lists the functions to call, and Cancel skips the 
   await button('Explore the application').click();
   await dialog()
     .getByText(/Poll\.vote\/1.*Left out:.*Poll\.announce\/1/s)
-    .waitFor(slow);
+    .waitFor(labTimeout);
   await workbench.picture('explore-confirmation');
   await answer('Cancel');
   await row('Explore the application').locator('.codicon-testing-skipped-icon').waitFor();
@@ -92,7 +92,7 @@ step('a confirmed exploration reports state lost in a restart', async () => {
   await answer('Explore');
   await shown()
     .getByRole('heading', { name: /first state/ })
-    .waitFor(slow);
+    .waitFor(labTimeout);
   await row(/Explore the application.*Failed/).waitFor();
   await workbench.picture('explore-failure');
 });
@@ -120,10 +120,10 @@ step('a second exploration skips the function list, shows progress, and cancels 
   await answer('Run');
   await progress()
     .filter({ hasText: /Scenario \d+ of \d+/ })
-    .waitFor(slow);
+    .waitFor(labTimeout);
   await workbench.picture('drill-progress');
   await workbench.run('Test: Cancel Test Run');
-  await progress().waitFor({ ...slow, state: 'hidden' });
+  await progress().waitFor({ ...labTimeout, state: 'hidden' });
   await row('Explore the application').locator('.codicon-testing-skipped-icon').waitFor();
   assert.equal(await workbench.messages().filter({ hasText: 'could not run' }).count(), 0);
   assert.equal(await workbench.page.getByRole('tab', { name: /^Drill/ }).count(), 0);
@@ -133,7 +133,7 @@ step('rerunning a drill removes “survived” from its label', async () => {
   await runItem('Drill the application');
   await row('survived').waitFor({ state: 'hidden' });
   await workbench.run('Test: Cancel Test Run');
-  await progress().waitFor({ ...slow, state: 'hidden' });
+  await progress().waitFor({ ...labTimeout, state: 'hidden' });
 });
 
 step('the palette command runs the drill file, and its progress page can cancel the run', async () => {
@@ -142,8 +142,8 @@ step('the palette command runs the drill file, and its progress page can cancel 
   await shown().getByRole('heading', { name: 'Drills in inventory' }).waitFor();
   await workbench.picture('drill-running');
   await button('Cancel').click();
-  await workbench.page.getByRole('tab', { name: /^Drill/ }).waitFor({ ...slow, state: 'hidden' });
-  await progress().waitFor({ ...slow, state: 'hidden' });
+  await workbench.page.getByRole('tab', { name: /^Drill/ }).waitFor({ ...labTimeout, state: 'hidden' });
+  await progress().waitFor({ ...labTimeout, state: 'hidden' });
 });
 
 step('a deploy drill starts from the picked tag, and asks to confirm only the new function', async () => {
@@ -159,9 +159,9 @@ step('a deploy drill starts from the picked tag, and asks to confirm only the ne
   for (const choice of ['v1.0', 'With explored traffic']) await workbench.page.locator('.quick-input-list').getByText(choice).click();
   await dialog()
     .getByText(/call 1 function .*Poll\.empty\?\/1/s)
-    .waitFor(slow);
+    .waitFor(labTimeout);
   await answer('Explore');
-  await row(/Drill a deploy.*Passed/).waitFor(slow);
+  await row(/Drill a deploy.*Passed/).waitFor(labTimeout);
   await shown().getByText('Deployed from v1.0').waitFor();
   assert.match(String(await shown().locator('figcaption dl').first().textContent()), /old: v1\.0.*new: working tree/);
   await workbench.picture('deploy-passed');

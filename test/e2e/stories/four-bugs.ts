@@ -2,21 +2,21 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { design } from '../design-window';
+import { designPage } from '../design-window';
 import { folder, story, workbench } from '../window';
 
-const added = path.join(folder, 'lib/depot');
+const depotFolder = path.join(folder, 'lib/depot');
 
 const step = story('four-bugs', {
   settings: { 'workbench.colorTheme': 'Light Modern' },
   viewport: { width: 1280, height: 760 },
   prepare() {
-    cpSync('test/fixtures/four-bugs/lib/depot', added, { recursive: true });
+    cpSync('test/fixtures/four-bugs/lib/depot', depotFolder, { recursive: true });
     // Files are opened by name, so remove the example's files that have the same names.
     for (const name of ['quorum.ex', 'lease.ex']) rmSync(path.join(folder, 'lib/inventory', name));
     // Two more projects: `yard` has no configured cluster size, and `kiosk` has no sign of a cluster.
     cpSync('test/fixtures/four-bugs/mix.exs', path.join(folder, 'yard/mix.exs'));
-    renameSync(path.join(added, 'standby.ex'), path.join(folder, 'yard/standby.ex'));
+    renameSync(path.join(depotFolder, 'standby.ex'), path.join(folder, 'yard/standby.ex'));
     cpSync('test/fixtures/lsp/no-cluster', path.join(folder, 'kiosk'), { recursive: true });
     rmSync(path.join(folder, '.netsplit.json'));
   },
@@ -45,7 +45,7 @@ async function fixFromBulb(file: string, title: RegExp): Promise<void> {
   await squiggles().first().waitFor({ state: 'detached' });
 }
 
-async function saved(file: string, within = added): Promise<string> {
+async function saveAndRead(file: string, within = depotFolder): Promise<string> {
   await workbench.page.keyboard.press('Control+s');
   await workbench.page.locator('.tab.active:not(.dirty)', { hasText: file }).waitFor();
   return readFileSync(path.join(within, file), 'utf8');
@@ -55,7 +55,7 @@ step('the election edit requires a majority of the configured members', async ()
   await takeFromBulb('election.ex', /^Require a majority/);
   await workbench.endPreview('Apply');
   await workbench.tabStop().waitFor();
-  const text = await saved('election.ex');
+  const text = await saveAndRead('election.ex');
   assert.ok(text.includes('\n    if leader_dead?() and may_lead?() do\n      become_leader()\n'), text);
   assert.match(text, /Application\.fetch_env!\(:inventory, :members\)/);
 });
@@ -64,7 +64,7 @@ step('the light bulb of an election opens the wizard for its module, in the proj
   await workbench.open('standby.ex');
   await squiggles().first().click({ force: true });
   await workbench.quickFix('Design this…');
-  await design().getByText('Depot.StandbyLeader').first().waitFor();
+  await designPage().getByText('Depot.StandbyLeader').first().waitFor();
   await workbench.picture('wizard from the bulb');
   await workbench.page.locator('.tab', { hasText: 'Design: Depot.Standby' }).click({ button: 'middle' });
 });
@@ -78,19 +78,19 @@ step('without a configured cluster size, the election edit leaves a tab stop for
   await workbench.tabStop().waitFor();
   await workbench.picture('tab stop');
   await workbench.page.keyboard.type('5');
-  const text = await saved('standby.ex', path.join(folder, 'yard'));
+  const text = await saveAndRead('standby.ex', path.join(folder, 'yard'));
   assert.ok(text.includes('\n      leader != nil or state.leader == node() -> {:noreply, %{state | leader: leader}}\n'), text);
   assert.ok(text.includes('\n  defp cluster_size do\n    5\n  end\n'), text);
 });
 
 step('the quorum edit changes half to a majority', async () => {
   await fixFromBulb('quorum.ex', /^Require one more than half/);
-  assert.match(await saved('quorum.ex'), /quorum = div\(cluster_size, 2\) \+ 1\n/);
+  assert.match(await saveAndRead('quorum.ex'), /quorum = div\(cluster_size, 2\) \+ 1\n/);
 });
 
 step('the lease edit switches both clock reads to monotonic time', async () => {
   await fixFromBulb('lease.ex', /monotonic/);
-  const text = await saved('lease.ex');
+  const text = await saveAndRead('lease.ex');
   assert.equal(text.match(/System\.monotonic_time\(:millisecond\)/g)?.length, 2);
   assert.doesNotMatch(text, /system_time/);
 });
@@ -99,7 +99,7 @@ step('the lost-update edit inserts a compare-and-set, with a tab stop for its na
   await fixFromBulb('counter.ex', /compare-and-set/);
   await workbench.page.keyboard.type('swap');
   assert.match(
-    await saved('counter.ex'),
+    await saveAndRead('counter.ex'),
     /\n {4}case Storage\.swap\(key, value, value - 1\) do\n {6}\{:error, :conflict\} -> decrement\(key\)\n/,
   );
 });

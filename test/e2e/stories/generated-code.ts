@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { fileWith, previewButton } from '../design-window';
+import { previewButton, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
 
-const edited = ['mix.exs', 'lib/inventory/application.ex'];
-const texts = () => edited.map((name) => readFileSync(path.join(folder, name), 'utf8'));
+const editedFiles = ['mix.exs', 'lib/inventory/application.ex'];
+const texts = () => editedFiles.map((name) => readFileSync(path.join(folder, name), 'utf8'));
 const design = () => workbench.page.frameLocator('iframe.webview').frameLocator('iframe#active-frame');
 const message = (text: string) => workbench.messages().filter({ hasText: text });
 
@@ -76,7 +76,7 @@ step('Show Next Steps opens a page, and the saved decision describes the project
   await design().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
   assert.match(
-    await fileWith('project-learnings.md', 'netsplit:end'),
+    await waitForFileText('project-learnings.md', 'netsplit:end'),
     /Before this decision, .*listed no clustering or replication library/,
   );
 });

@@ -8,7 +8,7 @@ import test from 'node:test';
 import { readSituation } from '../../../design/decide/situation';
 import { raFolder, withRa } from '../../support/ra';
 import { storedAnswers } from '../../support/stored-answers';
-import { design, fileWith, previewButton } from '../design-window';
+import { designPage, previewButton, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 /** Turns off scheduler busy-waiting. The nodes of the partition tests inherit the flags. */
@@ -28,30 +28,30 @@ async function openWizard(word: string, kind: string, name: string): Promise<voi
   await lastUnfiltered.waitFor({ state: 'hidden' });
   await rows.first().filter({ hasText: kind }).waitFor();
   await page.keyboard.press('Enter');
-  await design().locator('.verdict').waitFor();
-  await design().getByRole('textbox', { name: 'What do you call it?' }).fill(name);
+  await designPage().locator('.verdict').waitFor();
+  await designPage().getByRole('textbox', { name: 'What do you call it?' }).fill(name);
 }
 
 /** Expands a wizard question if it is collapsed, and returns its locator. */
 async function question(text: string) {
-  const group = design().getByRole('group', { name: text, exact: true });
+  const group = designPage().getByRole('group', { name: text, exact: true });
   if (await group.isVisible()) return group;
-  const closed = design().locator('.answered', { hasText: text });
-  if (!(await closed.isVisible())) await design().getByText('More questions').click();
+  const closed = designPage().locator('.answered', { hasText: text });
+  if (!(await closed.isVisible())) await designPage().getByText('More questions').click();
   await closed.click();
   return group;
 }
 
 async function answer(text: string, choice: string): Promise<void> {
   await (await question(text)).getByRole('button', { name: choice }).click();
-  await design().locator('.answered strong', { hasText: choice }).first().waitFor();
+  await designPage().locator('.answered strong', { hasText: choice }).first().waitFor();
 }
 
 /** Saves the decision to project-learnings.md, checks that it is complete, and returns its section. */
 async function save(slug: string): Promise<string> {
-  await design().getByRole('button', { name: 'Save the decision' }).click();
+  await designPage().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
-  const text = await fileWith('project-learnings.md', `netsplit:end decision/${slug}`);
+  const text = await waitForFileText('project-learnings.md', `netsplit:end decision/${slug}`);
   const section = text.slice(text.lastIndexOf('<!--', text.indexOf(`decision/${slug}`)));
   for (const part of ['Requirements', 'Pro', 'Con', 'Fit score', 'Quorum', 'Implementation', 'Testing', 'Monitoring', 'Rollback'])
     assert.ok(new RegExp(`\\b${part}s?\\b`).test(section), `${part} is missing from:\n${section}`);
@@ -59,10 +59,10 @@ async function save(slug: string): Promise<string> {
 }
 
 async function createAndApply(file: string): Promise<void> {
-  await design().getByRole('button', { name: 'Create the files' }).click();
+  await designPage().getByRole('button', { name: 'Create the files' }).click();
   await previewButton('Apply').click();
   await workbench.messages().filter({ hasText: 'Show Next Steps' }).waitFor();
-  await fileWith(file, 'defmodule');
+  await waitForFileText(file, 'defmodule');
   await workbench.run('Notifications: Clear All Notifications');
   await workbench.run('View: Close All Editors');
 }
@@ -106,12 +106,12 @@ function stories(): void {
     const nodes = (await question('How many nodes will there be?')).getByRole('textbox');
     await nodes.fill('5');
     await nodes.press('Enter');
-    await design().getByRole('heading', { level: 1, name: '3 of 5' }).waitFor();
-    await design().locator('.verdict').getByText('CP, linearizable').waitFor();
-    await design().getByRole('img', { name: '5 voters, cut 3 | 2' }).waitFor();
+    await designPage().getByRole('heading', { level: 1, name: '3 of 5' }).waitFor();
+    await designPage().locator('.verdict').getByText('CP, linearizable').waitFor();
+    await designPage().getByRole('img', { name: '5 voters, cut 3 | 2' }).waitFor();
     const { y = 0, height = 0 } = (await workbench.page.locator('iframe.webview').boundingBox()) ?? {};
     for (const part of ['.actions', '.trade-off', '.cut']) {
-      const box = await design().locator(part).boundingBox();
+      const box = await designPage().locator(part).boundingBox();
       assert.ok(box && box.y >= y && box.y + box.height <= y + height, part);
     }
     await workbench.picture('story-inventory');
@@ -122,20 +122,20 @@ function stories(): void {
 
   step("the inventory's generated code is applied, and its five-node partition test passes", async () => {
     await createAndApply('lib/shop/stock.ex');
-    await fileWith('mix.exs', '{:ra, ');
-    await fileWith('lib/shop/application.ex', 'Shop.Stock.Raft');
+    await waitForFileText('mix.exs', '{:ra, ');
+    await waitForFileText('lib/shop/application.ex', 'Shop.Stock.Raft');
     assert.match(await mixTest(), /five real nodes are cut 3 \| 2/);
   });
 
   step('an offline cart gets a CRDT (AP), Raft can be compared, and the recommendation is saved', async () => {
     await openWizard('offline', 'Shopping cart', 'cart');
     await answer('Must people be able to write while disconnected?', 'Yes');
-    await design().getByRole('heading', { level: 1, name: 'DeltaCrdt' }).waitFor();
-    await design().getByRole('radio', { name: 'Raft with :ra' }).click();
-    await design().locator('.verdict').getByText('CP, linearizable').waitFor();
+    await designPage().getByRole('heading', { level: 1, name: 'DeltaCrdt' }).waitFor();
+    await designPage().getByRole('radio', { name: 'Raft with :ra' }).click();
+    await designPage().locator('.verdict').getByText('CP, linearizable').waitFor();
     await workbench.picture('story-cart-picked');
-    await design().getByRole('button', { name: 'Back to CRDT with delta_crdt' }).click();
-    await design().locator('.verdict').getByText('AP, eventual').waitFor();
+    await designPage().getByRole('button', { name: 'Back to CRDT with delta_crdt' }).click();
+    await designPage().locator('.verdict').getByText('AP, eventual').waitFor();
     await workbench.picture('story-cart');
     const saved = await save('cart');
     for (const part of [/AP, eventual/, /AWLWWMap/, /Raft with :ra/]) assert.match(saved, part);
@@ -143,8 +143,8 @@ function stories(): void {
 
   step("the cart's generated code is applied beside the inventory's, and both partition tests pass", async () => {
     await createAndApply('lib/shop/cart.ex');
-    await fileWith('mix.exs', '{:delta_crdt, ');
-    await fileWith('lib/shop/application.ex', 'Shop.Cart');
+    await waitForFileText('mix.exs', '{:delta_crdt, ');
+    await waitForFileText('lib/shop/application.ex', 'Shop.Cart');
     const output = await mixTest();
     for (const name of [/Shop\.StockPartitionTest/, /Shop\.CartPartitionTest/]) assert.match(output, name);
   });

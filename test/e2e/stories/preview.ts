@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { write } from '../../cli/netsplit';
 import { shapesProject } from '../../support/edit-shapes';
-import { design as webview } from '../design-window';
+import { designPage as webview } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 const step = story('preview', {

@@ -7,21 +7,21 @@ import { after } from 'node:test';
 import { labEnv, mixExs, temporaryDirectory, writeProject } from '../../support/lab';
 import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../../support/lab-database';
 import { startPostgres } from '../../support/postgres';
-import { fileWith, design as shown } from '../design-window';
-import { dialog, expand, problem, row, runItem, slow } from '../testing-view';
+import { designPage as shown, waitForFileText } from '../design-window';
+import { dialog, expand, labTimeout, problem, row, runItem } from '../testing-view';
 import { folder, story, workbench } from '../window';
 
 let postgres: Awaited<ReturnType<typeof startPostgres>>;
 after(() => postgres?.stop());
 
 /** Mix writes this file whenever it loads the project. */
-const loaded = path.join(temporaryDirectory(), 'loaded');
+const loadMarkerFile = path.join(temporaryDirectory(), 'loaded');
 const raceFile = 'test/netsplit/hits_hit.race.exs';
-const mine = 'race "two visits" do\n  a Hits.hit(:home)\n  observe :ets.tab2list(:hits)\n  nodes 1\nend\n';
+const existingRace = 'race "two visits" do\n  a Hits.hit(:home)\n  observe :ets.tab2list(:hits)\n  nodes 1\nend\n';
 
 const files = {
   ...ectoFiles,
-  'mix.exs': `File.write!("${loaded}", "")\n${mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' })}`,
+  'mix.exs': `File.write!("${loadMarkerFile}", "")\n${mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' })}`,
   'config/config.exs': 'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
   'priv/repo/migrations/1_items.exs': migration(
     'Items',
@@ -67,11 +67,11 @@ end
 `,
   'test/test_helper.exs': 'ExUnit.start()\n',
   'test/shop_test.exs': 'defmodule ShopTest do\n  use ExUnit.Case\n\n  test "sells" do\n    assert Shop.sell(1) == :ok\n  end\nend\n',
-  [raceFile]: mine,
+  [raceFile]: existingRace,
 };
 
 /** Locates the lint finding in `Hits.hit/1`, excluding the "Confirmed" row that the race diagnostic lists as related information. */
-const linted = () => problem('followed by').filter({ hasNotText: 'Confirmed' });
+const lintProblem = () => problem('followed by').filter({ hasNotText: 'Confirmed' });
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 
@@ -110,7 +110,7 @@ step('Reproduce this race writes a second race file, and the Testing view tracks
   await expand('hits_hit_2.race.exs');
   await row('Hits.hit/1 with itself').waitFor();
   await workbench.picture('race-reproduce');
-  assert.equal(readFileSync(path.join(folder, raceFile), 'utf8'), mine);
+  assert.equal(readFileSync(path.join(folder, raceFile), 'utf8'), existingRace);
 
   await workbench.open('hits_hit_2.race.exs');
   await workbench.page.keyboard.insertText(':about');
@@ -122,14 +122,14 @@ step('Reproduce this race writes a second race file, and the Testing view tracks
   await row('typed').waitFor({ state: 'hidden' });
   rmSync(path.join(folder, raceFile));
   await row('two visits').waitFor({ state: 'hidden' });
-  assert.equal(existsSync(loaded), false);
+  assert.equal(existsSync(loadMarkerFile), false);
 });
 
 step('a failing race fails its test, underlines the stale read, and opens a page whose steps link to the code', async () => {
   await runItem('Hits.hit/1 with itself');
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
-  await row(/Hits.hit\/1 with itself.*Failed/).waitFor(slow);
-  assert.ok(existsSync(loaded));
+  await row(/Hits.hit\/1 with itself.*Failed/).waitFor(labTimeout);
+  assert.ok(existsSync(loadMarkerFile));
   await shown().getByRole('heading', { level: 1, name: 'Hits.hit/1 races with itself' }).waitFor();
   await shown().getByRole('cell', { name: 'The write' }).getByRole('button', { name: 'lib/hits.ex:7' }).waitFor();
   await shown().getByRole('cell', { name: 'Goes stale' }).getByRole('button', { name: 'lib/hits.ex:5' }).click();
@@ -140,7 +140,7 @@ step('a failing race fails its test, underlines the stale read, and opens a page
   await problem('races with itself').filter({ hasText: 'Ln 5' }).waitFor();
   assert.equal(await problem('.race.exs').count(), 0);
   await shown().getByText('Confirms ets-read-modify-write at').waitFor();
-  await linted().waitFor({ state: 'hidden' });
+  await lintProblem().waitFor({ state: 'hidden' });
 });
 
 step(
@@ -153,7 +153,7 @@ step(
     await workbench.quickFix('update_counter');
     await workbench.line(':ets.update_counter').waitFor();
     await shown().getByRole('button', { name: 'Run again' }).click();
-    await row(/Hits.hit\/1 with itself.*Passed/).waitFor(slow);
+    await row(/Hits.hit\/1 with itself.*Passed/).waitFor(labTimeout);
     await shown().locator('.callout.good').getByText('The two calls ran in').waitFor();
     await shown().getByText('Not covered:').waitFor();
     assert.doesNotMatch(String(await shown().locator('main').textContent()), /races with itself|--[a-z]/);
@@ -167,16 +167,16 @@ step('the lint finding returns when the fix is undone after the race diagnostic 
   await workbench.page.getByRole('tab', { name: /^hits\.ex/ }).click();
   await workbench.line(':ets.update_counter').click();
   await workbench.page.keyboard.press('Control+Z');
-  await linted().filter({ hasText: 'Ln 7' }).waitFor();
+  await lintProblem().filter({ hasText: 'Ln 7' }).waitFor();
 });
 
 step('scenarios from the tests appear as they run, and their failure can be saved', async () => {
   await runItem('Race the calls from the tests');
-  await shown().getByRole('heading', { level: 1, name: 'Shop.sell/1 races with itself' }).waitFor(slow);
+  await shown().getByRole('heading', { level: 1, name: 'Shop.sell/1 races with itself' }).waitFor(labTimeout);
   await expand('Race the calls from the tests');
   await row(/Shop.sell\/1 with itself.*Failed/).waitFor();
   await shown().getByRole('button', { name: 'Save as a race file' }).click();
-  assert.match(await fileWith('test/netsplit/shop_sell.race.exs', 'end'), /a\(Shop\.sell\(1\)\)/);
+  assert.match(await waitForFileText('test/netsplit/shop_sell.race.exs', 'end'), /a\(Shop\.sell\(1\)\)/);
   await row('shop_sell.race.exs').waitFor();
   await workbench.picture('race-from-tests');
 });
@@ -189,7 +189,7 @@ step('Run again shows a pass when a fix has changed the scenario recorded from t
   writeProject({ 'lib/shop.ex': fixed }, folder);
   await workbench.page.getByRole('tab', { name: /^Race/ }).click();
   await shown().getByRole('button', { name: 'Run again' }).click();
-  await shown().locator('.callout.good').waitFor(slow);
+  await shown().locator('.callout.good').waitFor(labTimeout);
   await shown().getByRole('heading', { level: 1, name: 'Shop.sell/1 with itself' }).waitFor();
   writeProject({ 'lib/shop.ex': files['lib/shop.ex'] }, folder);
 });
@@ -200,8 +200,8 @@ step('a race that exercises no application code is marked as errored', async () 
   writeProject({ 'test/netsplit/foreign.race.exs': ets }, folder);
   await expand('foreign.race.exs');
   await runItem('no code of ours');
-  await shown().getByRole('status').getByText('Checked none of your code: 1 of 1').waitFor(slow);
-  await row(/no code of ours.*Errored/).waitFor(slow);
+  await shown().getByRole('status').getByText('Checked none of your code: 1 of 1').waitFor(labTimeout);
+  await row(/no code of ours.*Errored/).waitFor(labTimeout);
   await workbench.picture('race-unchecked');
 });
 
@@ -213,7 +213,7 @@ step('a cancelled run keeps its results so far and drops its scratch databases',
   await expand('slow.race.exs');
   await row('second').waitFor();
   await runItem('slow.race.exs');
-  await workbench.page.locator('.statusbar').getByText('Scenario 2 of 2').waitFor(slow);
+  await workbench.page.locator('.statusbar').getByText('Scenario 2 of 2').waitFor(labTimeout);
   await workbench.page
     .getByRole('button', { name: /^Cancel Test Run/ })
     .first()
@@ -233,7 +233,7 @@ step('Find a fix previews a proven edit, which is refused for a changed file and
   await workbench.line('stock = 0').getByText('query').click();
   await workbench.quickFix('Find a fix');
   await message('Finding a fix').getByRole('button', { name: 'Cancel' }).waitFor();
-  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(slow);
+  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(labTimeout);
   await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
   await workbench.page.getByRole('button', { name: 'Apply the fix' }).waitFor();
   await workbench.picture('race-fix');
@@ -260,7 +260,7 @@ step('Verify my fix needs git, can be cancelled, and finds a committed fix again
   await shown()
     .getByRole('status')
     .getByText(/Could not verify.*git/s)
-    .waitFor(slow);
+    .waitFor(labTimeout);
 
   git('init -q');
   for (const text of [files['lib/shelves.ex'], readFileSync(path.join(folder, 'lib/shelves.ex'), 'utf8')]) {
@@ -271,16 +271,16 @@ step('Verify my fix needs git, can be cancelled, and finds a committed fix again
   await shown().getByRole('button', { name: 'Cancel' }).click();
   await shown()
     .locator('.run-status')
-    .waitFor({ ...slow, state: 'hidden' });
+    .waitFor({ ...labTimeout, state: 'hidden' });
 
   await verify();
-  await shown().getByRole('button', { name: 'Verify against another commit' }).click(slow);
+  await shown().getByRole('button', { name: 'Verify against another commit' }).click(labTimeout);
   await workbench.picture('verify-not-reproduced');
   await workbench.page.locator('.quick-input-widget:visible input').first().press('Enter');
   await shown()
     .locator('.run-status .callout.good')
     .getByText(/^Fixed/)
-    .waitFor(slow);
+    .waitFor(labTimeout);
   await shown()
     .getByRole('row', { name: /first.*failed.*passed/ })
     .waitFor();

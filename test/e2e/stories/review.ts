@@ -7,17 +7,17 @@ import { story, workbench } from '../window';
 
 const step = story('review', { settings: { 'workbench.colorTheme': 'Dark Modern' }, viewport: { width: 1440, height: 900 } });
 
-function shown(): FrameLocator {
+function visibleWebview(): FrameLocator {
   return workbench.page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
 }
 
 step('the review starts with the verdict and the Do first section', async () => {
   await workbench.open('quorum.ex');
   await workbench.run('Netsplit: Review the Cluster');
-  await shown()
+  await visibleWebview()
     .getByRole('heading', { level: 1, name: /^Split brain/ })
     .waitFor();
-  const titles = await shown().getByRole('heading', { level: 2 }).allInnerTexts();
+  const titles = await visibleWebview().getByRole('heading', { level: 2 }).allInnerTexts();
   assert.equal(titles[0], 'Do first');
   assert.deepEqual(titles.slice(2, 7), [
     'Consistency model',
@@ -30,19 +30,19 @@ step('the review starts with the verdict and the Do first section', async () => 
 });
 
 step('a link of the review opens the file at its line', async () => {
-  await shown().getByRole('link', { name: 'lib/inventory/leader.ex:42' }).first().click();
+  await visibleWebview().getByRole('link', { name: 'lib/inventory/leader.ex:42' }).first().click();
   await workbench.page.locator('.tab.active', { hasText: 'leader.ex' }).waitFor();
   await workbench.page.getByRole('button', { name: /^Ln 42, Col 1/ }).waitFor();
 });
 
 step('the review keeps its expanded sections across tab switches, and a rule link opens its page', async () => {
   await workbench.page.locator('.tab', { hasText: 'Cluster Review' }).click();
-  await shown().locator('#evidence > summary').click();
-  await shown().locator('summary', { hasText: 'Node monitoring' }).click();
+  await visibleWebview().locator('#evidence > summary').click();
+  await visibleWebview().locator('summary', { hasText: 'Node monitoring' }).click();
   await workbench.page.locator('.tab', { hasText: 'leader.ex' }).click();
   await workbench.page.locator('.tab.active', { hasText: 'leader.ex' }).waitFor();
   await workbench.page.locator('.tab', { hasText: 'Cluster Review' }).click();
-  await shown().getByRole('link', { name: 'nodedown-not-handled' }).click();
+  await visibleWebview().getByRole('link', { name: 'nodedown-not-handled' }).click();
   await workbench.page.locator('.tab.active', { hasText: 'nodedown-not-handled' }).waitFor();
 });
 
@@ -53,10 +53,10 @@ step('the simulator shows the network, play button and verdict without scrolling
   await workbench.run('Netsplit: Simulate a Partition');
   const frame = (await workbench.page.locator('iframe.webview:visible').boundingBox())!;
   for (const part of [
-    shown().locator('.drawing svg'),
-    shown().getByRole('button', { name: 'Play', exact: true }),
-    shown().getByRole('heading', { name: /^Safe/ }),
-    shown().getByRole('slider', { name: 'Time' }),
+    visibleWebview().locator('.drawing svg'),
+    visibleWebview().getByRole('button', { name: 'Play', exact: true }),
+    visibleWebview().getByRole('heading', { name: /^Safe/ }),
+    visibleWebview().getByRole('slider', { name: 'Time' }),
   ]) {
     await part.waitFor();
     const { x, y, width, height } = (await part.boundingBox())!;
@@ -71,7 +71,7 @@ step('the review and simulator pages switch to a light theme', async () => {
   await workbench.page.locator('.monaco-workbench.vs').waitFor();
   for (const title of ['Cluster Review', 'Partition Simulator']) {
     await workbench.page.locator('.tab', { hasText: title }).click();
-    await shown().locator('body[data-vscode-theme-name="Light Modern"]').waitFor();
+    await visibleWebview().locator('body[data-vscode-theme-name="Light Modern"]').waitFor();
     await workbench.picture(`${title} light`);
   }
 });
@@ -79,9 +79,9 @@ step('the review and simulator pages switch to a light theme', async () => {
 step('the review and its links survive a window reload', async () => {
   await reloadWithTab(workbench.page, 'Cluster Review');
   await workbench.page.locator('.tab', { hasText: 'Cluster Review' }).click();
-  await shown()
+  await visibleWebview()
     .getByRole('heading', { level: 1, name: /^Split brain/ })
     .waitFor();
-  await shown().getByRole('link', { name: 'lib/inventory/leader.ex:42' }).first().click();
+  await visibleWebview().getByRole('link', { name: 'lib/inventory/leader.ex:42' }).first().click();
   await workbench.page.locator('.tab.active', { hasText: 'leader.ex' }).waitFor();
 });

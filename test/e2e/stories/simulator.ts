@@ -4,12 +4,12 @@ import { story, workbench } from '../window';
 
 const step = story('simulator', { settings: { 'workbench.colorTheme': 'Dark Modern' }, viewport: { width: 1440, height: 900 } });
 
-function shown(): FrameLocator {
+function visibleWebview(): FrameLocator {
   return workbench.page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
 }
 
 function scenario(title: string) {
-  return shown().locator(`.timeline svg[aria-label$="${title}"]`);
+  return visibleWebview().locator(`.timeline svg[aria-label$="${title}"]`);
 }
 
 /** Focuses quorum.ex and runs the simulator code action on the line that contains `code`. */
@@ -33,12 +33,12 @@ step('a second finding replaces the scenario while the simulator is in the backg
 });
 
 step("returning to the simulator tab keeps the user's changes to the scenario", async () => {
-  await shown().getByRole('button', { name: 'Crash n1' }).click();
-  await shown().getByRole('button', { name: 'Restart n1' }).waitFor();
+  await visibleWebview().getByRole('button', { name: 'Crash n1' }).click();
+  await visibleWebview().getByRole('button', { name: 'Restart n1' }).waitFor();
   await workbench.page.locator('.tab', { hasText: 'quorum.ex' }).click();
   await workbench.page.locator('iframe.webview:visible').waitFor({ state: 'hidden' });
   await workbench.page.locator('.tab', { hasText: 'Partition Simulator' }).click();
-  await shown().getByRole('button', { name: 'Restart n1' }).waitFor();
-  await shown().getByRole('button', { name: 'Reset' }).click();
-  await shown().getByRole('button', { name: 'Crash n1' }).waitFor();
+  await visibleWebview().getByRole('button', { name: 'Restart n1' }).waitFor();
+  await visibleWebview().getByRole('button', { name: 'Reset' }).click();
+  await visibleWebview().getByRole('button', { name: 'Crash n1' }).waitFor();
 });

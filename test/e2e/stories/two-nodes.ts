@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { labEnv, writeProject } from '../../support/lab';
 import { twoNodesProject } from '../../support/two-nodes-project';
-import { design as shown } from '../design-window';
-import { dialog, expand, row, slow } from '../testing-view';
+import { designPage as shown } from '../design-window';
+import { dialog, expand, labTimeout, row } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
@@ -32,7 +32,7 @@ step('a failing run adds a diagnostic and opens a page with the steps of each no
   await dialog().getByText('MIX_ENV=test').waitFor();
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   const ended = row(/Run the tests on two nodes.*(?:Failed|Errored|Passed|Skipped)/);
-  assert.match(String(await ended.getAttribute('aria-label', slow)), /Failed/);
+  assert.match(String(await ended.getAttribute('aria-label', labTimeout)), /Failed/);
   await shown().getByRole('columnheader', { name: 'Node b' }).waitFor();
   await shown().getByRole('button', { name: 'Find a fix' }).waitFor();
   await workbench.underlined('error').waitFor();
@@ -41,7 +41,7 @@ step('a failing run adds a diagnostic and opens a page with the steps of each no
 
 step('Find a fix proves an edit on two nodes, and applies it', async () => {
   await shown().getByRole('button', { name: 'Find a fix' }).click();
-  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(slow);
+  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(labTimeout);
   await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
   await workbench.picture('two-nodes-fix');
   await workbench.page.getByRole('button', { name: 'Apply the fix' }).click();

@@ -5,13 +5,13 @@ import { scenarioFor } from '../../../design/simulate/scenario-for';
 import { closeAll, fileAt, open, remove, until, untilFindings, write } from './editor';
 import { quorum, votes, votesFindings } from './texts';
 
-const knowledge = 'project-learnings.md';
+const learningsFile = 'project-learnings.md';
 
 async function textOf(file: string): Promise<string> {
   return new TextDecoder().decode(await workspace.fs.readFile(fileAt(file)));
 }
 
-async function isThere(file: string): Promise<boolean> {
+async function fileExists(file: string): Promise<boolean> {
   return workspace.fs.stat(fileAt(file)).then(
     () => true,
     () => false,
@@ -26,7 +26,7 @@ function pages(kind: string): readonly Tab[] {
 suite('Design', () => {
   teardown(async () => {
     await closeAll();
-    if (await isThere(knowledge)) await remove(knowledge);
+    if (await fileExists(learningsFile)) await remove(learningsFile);
   });
 
   test('each netsplit.design call opens a new page, while netsplit.simulate reuses one', async () => {
@@ -74,14 +74,14 @@ suite('Learnings', () => {
     await workspace.getConfiguration('files').update('readonlyInclude', undefined, ConfigurationTarget.Workspace);
     await workspace.getConfiguration('netsplit').update('learnings.path', undefined, ConfigurationTarget.Workspace);
     await closeAll();
-    for (const name of [file, knowledge, 'docs/learned.md']) if (await isThere(name)) await remove(name);
+    for (const name of [file, learningsFile, 'docs/learned.md']) if (await fileExists(name)) await remove(name);
   });
 
   test('netsplit.learn records a finding with its wrong and corrected code', async () => {
     const { document } = await open(file, votes);
     await untilFindings(document.uri, votesFindings);
     await commands.executeCommand('netsplit.learn', { rule: quorum, uri: document.uri.toString(), line: 3 });
-    const text = await textOf(knowledge);
+    const text = await textOf(learningsFile);
     assert.match(text, /^## Distributed Systems Gotchas\n\n### /);
     assert.match(text, /Found in `lib\/votes\.ex`, line 3\./);
     assert.match(text, /\*\*Wrong\*\*[\s\S]*div\(length\(replicas\), 2\)\n[\s\S]*\*\*Right\*\*[\s\S]*div\(length\(replicas\), 2\) \+ 1/);
@@ -89,22 +89,22 @@ suite('Learnings', () => {
 
   test('netsplit.learn preserves existing text and line endings, and is idempotent', async () => {
     const theirs = '# Ours\r\n\r\nKept  \r\n';
-    await write(knowledge, theirs);
+    await write(learningsFile, theirs);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
-    const once = await textOf(knowledge);
+    const once = await textOf(learningsFile);
     assert.ok(once.startsWith(theirs));
     assert.doesNotMatch(once, /[^\r]\n/);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
-    assert.equal(await textOf(knowledge), once);
+    assert.equal(await textOf(learningsFile), once);
     // Mixed line endings are preserved byte for byte.
-    await write(knowledge, `Mixed\r\n\n${theirs}`);
+    await write(learningsFile, `Mixed\r\n\n${theirs}`);
     await until(
-      async () => (await workspace.openTextDocument(fileAt(knowledge))).getText().startsWith('Mixed'),
+      async () => (await workspace.openTextDocument(fileAt(learningsFile))).getText().startsWith('Mixed'),
       (newer) => newer,
       'the editor to see the change',
     );
     await commands.executeCommand('netsplit.learn', { rule: quorum });
-    const mixed = await textOf(knowledge);
+    const mixed = await textOf(learningsFile);
     assert.ok(mixed.startsWith(`Mixed\r\n\n${theirs}`));
     assert.match(mixed, /Distributed Systems Gotchas/);
   });
@@ -113,17 +113,17 @@ suite('Learnings', () => {
     await workspace.getConfiguration('netsplit').update('learnings.path', 'docs/learned.md', ConfigurationTarget.Workspace);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
     assert.match(await textOf('docs/learned.md'), /Distributed Systems Gotchas/);
-    assert.equal(await isThere(knowledge), false);
+    assert.equal(await fileExists(learningsFile), false);
     await workspace.getConfiguration('netsplit').update('learnings.path', '../outside.md', ConfigurationTarget.Workspace);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
-    assert.equal(await isThere('../outside.md'), false);
+    assert.equal(await fileExists('../outside.md'), false);
   });
 
   test('a read-only learnings file is left unchanged', async () => {
-    await write(knowledge, '# Ours\n');
-    await workspace.getConfiguration('files').update('readonlyInclude', { [`**/${knowledge}`]: true }, ConfigurationTarget.Workspace);
+    await write(learningsFile, '# Ours\n');
+    await workspace.getConfiguration('files').update('readonlyInclude', { [`**/${learningsFile}`]: true }, ConfigurationTarget.Workspace);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
-    assert.equal(await textOf(knowledge), '# Ours\n');
+    assert.equal(await textOf(learningsFile), '# Ours\n');
     assert.deepEqual(
       workspace.textDocuments.filter(({ isDirty }) => isDirty).map(({ uri }) => uri.path),
       [],
@@ -132,13 +132,13 @@ suite('Learnings', () => {
 
   test('a learnings file with invalid UTF-8 is left unchanged', async () => {
     const bytes = new Uint8Array([0x23, 0x20, 0xc3, 0x28, 0x0a]);
-    await workspace.fs.writeFile(fileAt(knowledge), bytes);
+    await workspace.fs.writeFile(fileAt(learningsFile), bytes);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
-    assert.deepEqual([...(await workspace.fs.readFile(fileAt(knowledge)))], [...bytes]);
+    assert.deepEqual([...(await workspace.fs.readFile(fileAt(learningsFile)))], [...bytes]);
   });
 
   test('a learnings file with unsaved changes is edited but not saved', async () => {
-    const editor = await open(knowledge, '# Ours\n');
+    const editor = await open(learningsFile, '# Ours\n');
     await until(
       () => editor.document.getText(),
       (text) => text === '# Ours\n',
@@ -146,7 +146,7 @@ suite('Learnings', () => {
     );
     assert.ok(await editor.edit((edit) => edit.insert(editor.document.positionAt(7), 'Not yet.\n')));
     await commands.executeCommand('netsplit.learn', { rule: quorum });
-    assert.equal(await textOf(knowledge), '# Ours\n');
+    assert.equal(await textOf(learningsFile), '# Ours\n');
     assert.match(editor.document.getText(), /^# Ours\nNot yet\.\n[\s\S]*Distributed Systems Gotchas/);
     assert.ok(editor.document.isDirty);
     await commands.executeCommand('undo');

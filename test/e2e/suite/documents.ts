@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, teardown, test } from 'mocha';
 import { EndOfLine, Range, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
-import { closeAll, open, remove, take, untilFindings } from './editor';
-import { fix, mended, quorum, votes, votesFindings } from './texts';
+import { applyCodeAction, closeAll, open, remove, untilFindings } from './editor';
+import { fix, fixedVotes, quorum, votes, votesFindings } from './texts';
 
 suite('Documents', () => {
   teardown(closeAll);
@@ -14,7 +14,7 @@ suite('Documents', () => {
     const document = await workspace.openTextDocument({ language: 'elixir', content: votes });
     await window.showTextDocument(document);
     await untilFindings(document.uri, votesFindings);
-    await take(document, 3, fix);
+    await applyCodeAction(document, 3, fix);
     await untilFindings(document.uri, [`2 ${quorum}`]);
   });
 
@@ -32,8 +32,8 @@ suite('Documents', () => {
     const { document } = await open('lib/windows.ex', votes.replaceAll('\n', '\r\n'));
     assert.equal(document.eol, EndOfLine.CRLF);
     await untilFindings(document.uri, votesFindings);
-    await take(document, 3, `Disable ${quorum} for this line`);
-    await take(document, 2, fix);
+    await applyCodeAction(document, 3, `Disable ${quorum} for this line`);
+    await applyCodeAction(document, 2, fix);
     await untilFindings(document.uri, []);
     assert.doesNotMatch(document.getText(), /[^\r]\n/);
     await closeAll();
@@ -56,11 +56,11 @@ suite('Documents', () => {
     const { document } = await open('lib/burst.ex', votes);
     await untilFindings(document.uri, votesFindings);
     for (let round = 0; round < 20; round++) {
-      for (const text of [mended, votes]) await replace(document.uri, text);
+      for (const text of [fixedVotes, votes]) await replace(document.uri, text);
     }
     await replace(document.uri, `\n\n${votes}`);
     await untilFindings(document.uri, [`4 ${quorum}`, `5 ${quorum}`]);
-    await replace(document.uri, mended);
+    await replace(document.uri, fixedVotes);
     await untilFindings(document.uri, []);
     await closeAll();
     await remove('lib/burst.ex');

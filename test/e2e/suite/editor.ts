@@ -15,7 +15,7 @@ import {
   workspace,
 } from 'vscode';
 
-const limit = 120_000;
+const timeoutMs = 120_000;
 
 /** Returns the first workspace folder. */
 export function folder(): Uri {
@@ -78,11 +78,11 @@ export function untilFindings(uri: Uri, expected: readonly string[]): Promise<re
 
 /** Polls `read` until `accept` passes. On timeout, throws an error that includes the last value. */
 export async function until<T>(read: () => T | PromiseLike<T>, accept: (value: T) => boolean, what: string): Promise<T> {
-  const end = Date.now() + limit;
+  const end = Date.now() + timeoutMs;
   for (;;) {
     const value = await read();
     if (accept(value)) return value;
-    if (Date.now() > end) throw new Error(`Waited ${limit} ms for ${what}; last: ${JSON.stringify(value)}`);
+    if (Date.now() > end) throw new Error(`Waited ${timeoutMs} ms for ${what}; last: ${JSON.stringify(value)}`);
     await delay(50);
   }
 }
@@ -93,7 +93,7 @@ export async function actionsAt({ uri, lineAt }: TextDocument, line: number): Pr
 }
 
 /** Waits for the code action with this title at a 1-based line, and applies its edit. */
-export async function take(document: TextDocument, line: number, title: string): Promise<void> {
+export async function applyCodeAction(document: TextDocument, line: number, title: string): Promise<void> {
   const actions = await until(
     () => actionsAt(document, line),
     (offered) => offered.some((action) => action.title === title),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setup, suite, teardown, test } from 'mocha';
 import { ConfigurationTarget, commands, Position, type TextDocument, WorkspaceEdit, workspace } from 'vscode';
-import { actionsAt, closeAll, open, remove, take, until, untilFindings } from './editor';
+import { actionsAt, applyCodeAction, closeAll, open, remove, until, untilFindings } from './editor';
 import { fix, quorum, votes, votesFindings } from './texts';
 
 const file = 'lib/votes.ex';
@@ -11,7 +11,7 @@ const members = `defmodule Shop.Members do
   def check(server), do: {:ok, _all} = :ra.members(server)
 end
 `;
-const mended = votes + members.replace('_all', '_all, _leader');
+const fixedText = votes + members.replace('_all', '_all, _leader');
 
 async function addMembers({ uri }: TextDocument): Promise<void> {
   const edit = new WorkspaceEdit();
@@ -34,7 +34,7 @@ suite('Fixes', () => {
   });
 
   test('a quick fix changes only its own finding', async () => {
-    await take(document, 2, fix);
+    await applyCodeAction(document, 2, fix);
     assert.equal(document.getText(), votes.replace(', 2)', ', 2) + 1'));
     await untilFindings(document.uri, [`3 ${quorum}`]);
   });
@@ -49,10 +49,10 @@ suite('Fixes', () => {
   });
 
   test('a rule is turned off for a line, and for a file', async () => {
-    await take(document, 3, `Disable ${quorum} for this line`);
+    await applyCodeAction(document, 3, `Disable ${quorum} for this line`);
     assert.match(document.lineAt(2).text, /^ {2}# netsplit:disable-for-next-line quorum-half-is-not-majority$/);
     await untilFindings(document.uri, [`2 ${quorum}`]);
-    await take(document, 2, `Disable ${quorum} for this file`);
+    await applyCodeAction(document, 2, `Disable ${quorum} for this file`);
     await untilFindings(document.uri, []);
   });
 
@@ -61,7 +61,7 @@ suite('Fixes', () => {
     await commands.executeCommand('netsplit.fixAll');
     await until(
       () => document.getText(),
-      (text) => text === mended,
+      (text) => text === fixedText,
       'the mended text',
     );
     await untilFindings(document.uri, votesFindings);
@@ -76,7 +76,7 @@ suite('Fixes', () => {
       edit.insert(document.uri, new Position(0, 0), '# Votes.\n');
       assert.ok(await workspace.applyEdit(edit));
       assert.ok(await document.save());
-      assert.equal(document.getText(), `# Votes.\n${mended}`);
+      assert.equal(document.getText(), `# Votes.\n${fixedText}`);
       assert.equal(document.isDirty, false);
       await untilFindings(document.uri, [`3 ${quorum}`, `4 ${quorum}`]);
     } finally {

@@ -12,4 +12,4 @@ export const fix = 'Require one more than half';
 export const votesFindings = [`2 ${quorum}`, `3 ${quorum}`];
 
 /** `votes` with both findings fixed. */
-export const mended = votes.replaceAll(', 2)', ', 2) + 1');
+export const fixedVotes = votes.replaceAll(', 2)', ', 2) + 1');

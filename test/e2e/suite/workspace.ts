@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, suiteTeardown, teardown, test } from 'mocha';
 import { ConfigurationTarget, commands, workspace } from 'vscode';
 import { closeAll, fileAt, findings, open, remove, until, untilFindings, write } from './editor';
-import { mended, quorum, votes, votesFindings } from './texts';
+import { fixedVotes, quorum, votes, votesFindings } from './texts';
 
 const file = 'lib/never_opened.ex';
 
@@ -41,7 +41,7 @@ suite('Workspace', () => {
       (count) => count > 0,
       'findings of a file that was never opened',
     );
-    await write(file, mended);
+    await write(file, fixedVotes);
     await untilFindings(uri, []);
     await write(file, `\n${votes}`);
     await untilFindings(uri, [`3 ${quorum}`, `4 ${quorum}`]);

@@ -15,8 +15,8 @@ import {
   workspace,
 } from 'vscode';
 import { semanticTokenTypes } from '../../../core/workspace/protocol';
-import { fix, mended, quorum, votes, votesFindings } from '../suite/texts';
-import { same, until } from './expect';
+import { fix, fixedVotes, quorum, votes, votesFindings } from '../suite/texts';
+import { assertJsonEqual, until } from './expect';
 
 /** The outcome of one test. `error` is absent if it passed. */
 export interface Result {
@@ -30,9 +30,9 @@ const configuration = Uri.joinPath(folder, '.netsplit.json');
 
 const tests: Readonly<Record<string, () => Promise<void>>> = {
   async 'the tests run in a browser, on a virtual file system'() {
-    same(env.uiKind, UIKind.Web);
-    same(env.remoteName ?? 'none', 'none');
-    same(
+    assertJsonEqual(env.uiKind, UIKind.Web);
+    assertJsonEqual(env.remoteName ?? 'none', 'none');
+    assertJsonEqual(
       workspace.workspaceFolders?.map(({ uri }) => uri.toString()),
       [folder.toString()],
     );
@@ -42,7 +42,7 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
     await write(file, votes);
     await window.showTextDocument(file);
     await until('findings', () => findings(file), votesFindings);
-    same(extensions.getExtension('netsplit.netsplit')?.isActive, true);
+    assertJsonEqual(extensions.getExtension('netsplit.netsplit')?.isActive, true);
   },
 
   async 'the configuration of the folder is read through VS Code'() {
@@ -60,13 +60,13 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
       if (!action?.edit) throw new Error(`There is no fix in ${actions.map(({ title }) => title).join(', ')}`);
       await workspace.applyEdit(action.edit);
     }
-    same(document.getText(), mended);
+    assertJsonEqual(document.getText(), fixedVotes);
     await until('findings', () => findings(file), []);
   },
 
   async 'semantic tokens mark defmodule as a keyword'() {
     const tokens = await commands.executeCommand<SemanticTokens>('vscode.provideDocumentSemanticTokens', file);
-    same([...tokens.data.slice(0, 4)], [0, 0, 'defmodule'.length, semanticTokenTypes.indexOf('keyword')]);
+    assertJsonEqual([...tokens.data.slice(0, 4)], [0, 0, 'defmodule'.length, semanticTokenTypes.indexOf('keyword')]);
   },
 
   async 'a rule is explained'() {
@@ -89,7 +89,7 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
     await write(runtime, 'ra-');
     await workspace.openTextDocument(runtime);
     const { items } = await commands.executeCommand<CompletionList>('vscode.executeCompletionItemProvider', runtime, new Position(0, 3));
-    same(
+    assertJsonEqual(
       items.map(({ insertText }) => (insertText as SnippetString).value.includes(':Kiosk.Raft}')),
       [true],
     );
@@ -109,7 +109,7 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
   },
 
   async 'races are refused'() {
-    same(await commands.executeCommand('netsplit.race'), false);
+    assertJsonEqual(await commands.executeCommand('netsplit.race'), false);
   },
 };
 

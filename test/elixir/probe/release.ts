@@ -13,7 +13,7 @@ export const cookie = 'cookie-that-must-not-be-printed';
 export const nodeName = (name: string) => `${name}@127.0.0.1`;
 
 /** Resolves with the child's output once it includes `text`. Rejects if the child exits first. */
-export function printed(child: ChildProcess, text: string): Promise<string> {
+export function waitForOutput(child: ChildProcess, text: string): Promise<string> {
   let output = '';
   return new Promise((resolve, reject) => {
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', (data) => (output += data).includes(text) && resolve(output));
@@ -56,7 +56,7 @@ export async function buildRelease() {
       const [command = '', ...args] = [...wrapper, bin, 'start'];
       const child = spawn(command, args, { cwd, env: environment(name, flags) });
       children.push(child);
-      await printed(child, 'ready');
+      await waitForOutput(child, 'ready');
       return child;
     },
     /** A remote shell that stays attached. It needs a terminal, which `script` gives it. */

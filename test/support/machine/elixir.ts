@@ -16,13 +16,13 @@ export const debianPackages = [
 /** A module of each optional application that some test needs. */
 const modules = ['mnesia', 'ssl', 'dbg', 'pgsql', 'jiffy'] as const;
 
-let found: readonly string[] | undefined;
+let availableModules: readonly string[] | undefined;
 
 /** Whether Erlang/OTP has these modules. `erl` is started only once, and the result is cached. */
 export function erlangHas(...wanted: readonly (typeof modules)[number][]): boolean {
   const list = `[io:format("~s~n", [M]) || M <- [${modules.join()}], code:which(M) =/= non_existing], halt().`;
-  found ??= spawnSync('erl', ['-noshell', '-eval', list], { encoding: 'utf8' }).stdout?.split(/\s+/) ?? [];
-  return wanted.every((name) => found?.includes(name));
+  availableModules ??= spawnSync('erl', ['-noshell', '-eval', list], { encoding: 'utf8' }).stdout?.split(/\s+/) ?? [];
+  return wanted.every((name) => availableModules?.includes(name));
 }
 
 /** Returns why Elixir tests cannot run on this machine, or undefined if they can. */

@@ -4,10 +4,10 @@ import type { StoreFailure, StoreResult, TestDrillReport } from '../../../../lab
 import type { Problem } from '../../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../../lab/findings';
 import type { Report } from '../../output/report';
-import { designKindFor } from './remedy';
+import { designKindFor } from './advice';
 
 /** The command-line options that affect the wording of the summary. */
-export interface Asked {
+export interface SummaryOptions {
   readonly rolling?: boolean;
   readonly since?: string | undefined;
   readonly isVerbose: boolean;
@@ -44,7 +44,7 @@ export interface ShownStore extends Omit<StoreResult, 'status'> {
   readonly status: StoreResult['status'] | 'known' | 'fixed';
 }
 
-const order: readonly ShownStore['status'][] = ['failed', 'fixed', 'known', 'inconclusive', 'passed', 'local', 'not-crossed'];
+const statusOrder: readonly ShownStore['status'][] = ['failed', 'fixed', 'known', 'inconclusive', 'passed', 'local', 'not-crossed'];
 
 /** Returns the stores, worst status first, after applying suppression comments, the configuration and the baseline. */
 export function storesOf({ results }: Report, { stores, failures }: TestDrillReport): readonly ShownStore[] {
@@ -57,15 +57,15 @@ export function storesOf({ results }: Report, { stores, failures }: TestDrillRep
       return { ...store, status: 'fixed' };
     return { ...store, status: 'known', reason: 'it fails, but the baseline or the configuration hides that' };
   });
-  return judged.sort((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
+  return judged.sort((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status));
 }
 
 /** Whether a run on two nodes reached a verdict on the store. A run without any such store is not a pass. */
-export const isCrossed = ({ status }: ShownStore): boolean => ['failed', 'fixed', 'known', 'passed'].includes(status);
+export const hasTwoNodeVerdict = ({ status }: ShownStore): boolean => ['failed', 'fixed', 'known', 'passed'].includes(status);
 
 /** As in `race`, running out of the time budget is a problem only if no store has a verdict yet. */
 export function problemsOf({ stopped, stores }: TestDrillReport): readonly Problem[] {
-  return stopped && (stopped.why !== 'time-budget' || !stores.some(isCrossed))
+  return stopped && (stopped.why !== 'time-budget' || !stores.some(hasTwoNodeVerdict))
     ? [{ message: `not all tests ran: ${stopped.message}` }]
     : [];
 }

@@ -1,16 +1,16 @@
 /** `--diff` and `--fix`: hands the lab the edits that `check` has for a store, and reports those that it has proven. */
-import { suggestedAt } from '../../../../core/cures/suggested';
+import { lintCandidatesAt } from '../../../../core/race-fixes/suggested';
 import type { Edit, Fix } from '../../../../lab/race/proof/edit';
 import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Report } from '../../output/report';
-import { openEdited } from '../../race/candidates';
-import { askedOf } from '../../race/fix/choice';
-import type { Fixing } from '../../race/fix/flags';
-import type { Attempt } from '../../race/fix/text';
+import { openEditedProject } from '../../race/candidates';
+import { findingsAtLine } from '../../race/fix/choice';
+import type { FixOptions } from '../../race/fix/flags';
+import type { FixAttempt } from '../../race/fix/text';
 import { oneLine } from '../../terminal/text';
 import { possibleCauseRules } from '../explaining-rules';
+import { adviceForStore } from './advice';
 import { storeFindingsOf } from './findings';
-import { remedyFor } from './remedy';
 
 /**
  * Returns the lint rules' edits, checked by the gate, at the failure's write, read and store declaration. Never throws: the finding is
@@ -27,7 +27,7 @@ export async function editsFor(
   const places = [place, read, store.declared].flatMap((each) => each ?? []);
   const edits: Edit[] = [];
   try {
-    const opened = await openEdited(
+    const opened = await openEditedProject(
       root,
       texts,
       false,
@@ -37,7 +37,7 @@ export async function editsFor(
     for (const file of new Set(places.map(({ path }) => path))) {
       const { linted, context } = await opened.lint(file);
       const lines = places.flatMap(({ path, line }) => (path === file ? opened.scene.lineNow(path, line) : []));
-      edits.push(...suggestedAt(linted, lines, context, ({ id }) => explaining.includes(id)));
+      edits.push(...lintCandidatesAt(linted, lines, context, ({ id }) => explaining.includes(id)));
     }
   } catch (error) {
     note(oneLine(`could not build an edit for ${store.name}: ${error instanceof Error ? error.message : error}`));
@@ -46,18 +46,18 @@ export async function editsFor(
 }
 
 /** The errors and warnings of a report that are to be fixed. */
-export function chosenIn(report: Report, { only }: Fixing) {
+export function findingsToFix(report: Report, { only }: FixOptions) {
   const all = storeFindingsOf(report).flatMap(({ path, finding }) => {
-    const [{ line }, remedy] = [finding.failure.place, remedyFor(finding.failure)];
+    const [{ line }, advice] = [finding.failure.place, adviceForStore(finding.failure)];
     const isGrave = finding.severity === 'error' || finding.severity === 'warning';
-    return isGrave ? { path, line, name: `${path}:${line}`, finding, remedy, usualRemedy: remedy } : [];
+    return isGrave ? { path, line, name: `${path}:${line}`, finding, remedy: advice, usualAdvice: advice } : [];
   });
-  return only ? all.filter((one) => askedOf([one], report, only).length > 0) : all;
+  return only ? all.filter((one) => findingsAtLine([one], report, only).length > 0) : all;
 }
 
 /** Pairs each chosen failure with the result of trying to fix it. Remaps `fix.by` to an index into the returned list. */
-export function attemptsOf(report: Report, { failures, stopped }: TestDrillReport, fixing: Fixing): readonly Attempt[] {
-  const all = chosenIn(report, fixing).flatMap((chosen) => chosen.finding.occurrences.map(({ failure }) => ({ chosen, failure })));
+export function attemptsOf(report: Report, { failures, stopped }: TestDrillReport, fixing: FixOptions): readonly FixAttempt[] {
+  const all = findingsToFix(report, fixing).flatMap((chosen) => chosen.finding.occurrences.map(({ failure }) => ({ chosen, failure })));
   const untried: Fix = { status: 'unproven', tried: [], ...(stopped && { stopped: stopped.message }) };
   return all.map(({ chosen, failure: { fix = untried } }) => ({
     chosen,

@@ -2,15 +2,15 @@
 
 import type { Store, Test } from '../../../../lab/history/steps';
 import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';
-import type { Shown } from '../../files/shown-paths';
+import type { PathFormatter } from '../../files/shown-paths';
 import { jsonReport } from '../../format/json';
 import { jsonPlace } from '../../lab/findings';
 import type { Report } from '../../output/report';
-import { isCrossed, storeFindingsOf, storesOf } from './findings';
-import { remedyFor } from './remedy';
+import { adviceForStore } from './advice';
+import { hasTwoNodeVerdict, storeFindingsOf, storesOf } from './findings';
 import { coverageOf } from './text';
 
-export function jsonTestDrill(report: Report, run: TestDrillReport, shown: Shown) {
+export function jsonTestDrill(report: Report, run: TestDrillReport, shown: PathFormatter) {
   const { findings, summary, ...rest } = jsonReport(report);
   const { tests, notes, stopped } = run;
   const stores = storesOf(report, run);
@@ -29,7 +29,7 @@ export function jsonTestDrill(report: Report, run: TestDrillReport, shown: Shown
       store: jsonStore(store),
       test: jsonTest(test),
       steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })),
-      remedy: remedyFor(failure),
+      remedy: adviceForStore(failure),
     };
   };
   return {
@@ -44,6 +44,6 @@ export function jsonTestDrill(report: Report, run: TestDrillReport, shown: Shown
     coverage: coverageOf(report, run, shown),
     verdict: report.conclusion,
     ...(stopped && { stopped: stopped.why }),
-    summary: { ...summary, crossed: stores.filter(isCrossed).length },
+    summary: { ...summary, crossed: stores.filter(hasTwoNodeVerdict).length },
   };
 }

@@ -1,10 +1,10 @@
 /** The next-step advice that ends a terminal report. It is not sent as an event, so editors never show it. */
 import type { TestDrillReport } from '../../../../lab/two-nodes/result';
-import type { Shown } from '../../files/shown-paths';
+import type { PathFormatter } from '../../files/shown-paths';
 import type { Report } from '../../output/report';
-import { type Asked, storeFindingsOf } from './findings';
+import { type SummaryOptions, storeFindingsOf } from './findings';
 
-export function nextStep(report: Report, run: TestDrillReport, { rolling, netsplit }: Asked, shown: Shown): string {
+export function nextStep(report: Report, run: TestDrillReport, { rolling, netsplit }: SummaryOptions, shown: PathFormatter): string {
   const again = (...words: string[]) => netsplit('drill', '--from-tests', ...(rolling ? ['--scenario', 'rolling'] : []), ...words);
   const failures = storeFindingsOf(report).map(({ finding }) => finding.failure);
   const files = [...new Set(failures.map(({ test }) => shown(test.path)))];

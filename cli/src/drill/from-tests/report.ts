@@ -1,18 +1,18 @@
 import type { TestDrillReport } from '../../../../lab/two-nodes/result';
-import type { LabRun, Outcome } from '../../lab/command';
+import type { LabOutcome, LabRun } from '../../lab/command';
 import { commandFor } from '../../lab/next-command';
-import type { Parsed } from '../../options/arguments';
-import { readFixing } from '../../race/fix/flags';
+import type { ParsedArguments } from '../../options/arguments';
+import { readFixOptions } from '../../race/fix/flags';
 import { reportFixes } from '../../race/fix/report';
 import type { ExitStatus, Host } from '../../terminal/host';
 import { readFromTests } from '../options';
-import { type Asked, occurrencesOf, problemsOf, type ShownFailure } from './findings';
+import { occurrencesOf, problemsOf, type ShownFailure, type SummaryOptions } from './findings';
 import { attemptsOf, editsFor } from './fix';
 import { jsonTestDrill } from './json';
 import { coverageOf, formatTestDrill, verdictOf } from './text';
 
-export async function reportTestDrill(ran: TestDrillReport, parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
-  const fixing = readFixing(parsed, host.cwd);
+export async function reportTestDrill(ran: TestDrillReport, parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
+  const fixing = readFixOptions(parsed, host.cwd);
   const asked = {
     ...readFromTests(parsed),
     since: parsed.value('changed-since'),
@@ -35,7 +35,7 @@ export async function reportTestDrill(ran: TestDrillReport, parsed: Parsed, host
   return (await labRun.report(outcomeOf({ ...ran, failures }, asked, width))).status;
 }
 
-function outcomeOf(run: TestDrillReport, asked: Asked, width: number): Outcome {
+function outcomeOf(run: TestDrillReport, asked: SummaryOptions, width: number): LabOutcome {
   return {
     root: run.root,
     occurrences: occurrencesOf(run),

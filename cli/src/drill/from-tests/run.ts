@@ -3,32 +3,32 @@ import path from 'node:path';
 import { readChanges } from '../../git/changed-files';
 import type { LabRun } from '../../lab/command';
 import { readRunOptions } from '../../lab/flags';
-import type { LabEvent, Narration } from '../../lab/progress';
+import type { LabEvent, ProgressFormatter } from '../../lab/progress';
 import { runInLab } from '../../lab/run';
-import type { Parsed } from '../../options/arguments';
-import { readFixing } from '../../race/fix/flags';
+import type { ParsedArguments } from '../../options/arguments';
+import { readFixOptions } from '../../race/fix/flags';
 import type { ExitStatus, Host } from '../../terminal/host';
 import { readFromTests } from '../options';
 import { occurrencesOf } from './findings';
-import { chosenIn, editsFor } from './fix';
+import { editsFor, findingsToFix } from './fix';
 import { reportTestDrill } from './report';
 
-const narration: Narration<LabEvent & { readonly test: string }> = {
+const progressFormatter: ProgressFormatter<LabEvent & { readonly test: string }> = {
   isFrequent: false,
   unit: 'Test',
   json: (event) => event,
   status: ({ test }) => [test],
 };
 
-export async function runFromTests(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
+export async function runFromTests(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
   const { rolling } = readFromTests(parsed);
-  const fixing = readFixing(parsed, host.cwd);
+  const fixing = readFixOptions(parsed, host.cwd);
   const limits = readRunOptions(parsed);
   const root = labRun.project.requireRoot();
   const since = parsed.value('changed-since');
   const changes = since === undefined ? undefined : readChanges(since, root);
   const testFiles = parsed.positionals.map((file) => path.relative(root, path.resolve(host.cwd, file)) || '.');
-  const ran = await runInLab(parsed, host, root, narration, ({ onEvent, ...options }) => {
+  const ran = await runInLab(parsed, host, root, progressFormatter, ({ onEvent, ...options }) => {
     let start: number | undefined;
     return labRun.lab.drillFromTests({
       ...limits,
@@ -41,7 +41,7 @@ export async function runFromTests(parsed: Parsed, host: Host, labRun: LabRun): 
         (async (failure, _, texts) => {
           // Build no edits for a finding that a comment, the configuration or the baseline suppresses.
           const found = await labRun.preview({ root, occurrences: occurrencesOf({ failures: [failure] }) });
-          return chosenIn(found, fixing).length > 0 ? editsFor(failure, root, texts, host.note) : [];
+          return findingsToFix(found, fixing).length > 0 ? editsFor(failure, root, texts, host.note) : [];
         }),
       onTest({ name }, finished, total) {
         start ??= performance.now();

@@ -2,25 +2,35 @@
  * The text report of `netsplit drill --from-tests`: each failure with its steps by node, a line per store, the verdict, and the next step.
  */
 import { groupBy } from '../../../../core/elixir/facts';
-import { counted, shortened } from '../../../../core/text/words';
+import { countWithNoun, truncateLine } from '../../../../core/text/words';
 import type { Place } from '../../../../lab/history/place';
 import type { ShownStep, TestDrillReport, TestWithReason } from '../../../../lab/two-nodes/result';
-import type { Shown } from '../../files/shown-paths';
+import type { PathFormatter } from '../../files/shown-paths';
 import { findingHead } from '../../lab/text';
 import { designCommandOf } from '../../output/design-command';
 import type { Report } from '../../output/report';
-import { type Colours, oneLine, plain } from '../../terminal/text';
-import { type Asked, isCrossed, type ShownStore, type StoreFinding, storeFindingsOf, storesOf } from './findings';
+import { type Colours, noColours, oneLine } from '../../terminal/text';
+import { adviceForStore } from './advice';
+import { hasTwoNodeVerdict, type ShownStore, type StoreFinding, type SummaryOptions, storeFindingsOf, storesOf } from './findings';
 import { nextStep } from './next-command';
-import { remedyFor } from './remedy';
 
-const at = ({ path, line }: Place, shown: Shown) => `${shown(path)}:${line}`;
+const formatLocation = ({ path, line }: Place, shown: PathFormatter) => `${shown(path)}:${line}`;
 
-export function formatTestDrill(report: Report, run: TestDrillReport, asked: Asked, shown: Shown, colours: Colours, width: number): string {
+export function formatTestDrill(
+  report: Report,
+  run: TestDrillReport,
+  asked: SummaryOptions,
+  shown: PathFormatter,
+  colours: Colours,
+  width: number,
+): string {
   const rank = ({ failure }: StoreFinding) => run.failures.indexOf(failure);
   const findings = [...storeFindingsOf(report)].sort((a, b) => rank(a.finding) - rank(b.finding));
   const blocks = [
-    ...findings.flatMap(({ path, finding }) => [findingHead(report, path, finding, colours), ...story(finding, shown, colours, width)]),
+    ...findings.flatMap(({ path, finding }) => [
+      findingHead(report, path, finding, colours),
+      ...failureDetailBlocks(finding, shown, colours, width),
+    ]),
     storeLines(storesOf(report, run), shown, colours),
     gapLines(run, shown, asked.isVerbose ? Infinity : undefined),
     [colours.bold(report.conclusion ?? ''), oneLine(nextStep(report, run, asked, shown))],
@@ -28,14 +38,14 @@ export function formatTestDrill(report: Report, run: TestDrillReport, asked: Ask
   return `${blocks.flatMap((lines) => lines.join('\n') || []).join('\n\n')}\n`;
 }
 
-function story(finding: StoreFinding, shown: Shown, colours: Colours, width: number): readonly (readonly string[])[] {
+function failureDetailBlocks(finding: StoreFinding, shown: PathFormatter, colours: Colours, width: number): readonly (readonly string[])[] {
   const { failure } = finding;
   const { store, test, details } = failure;
   const design = designCommandOf(finding);
-  const lines = [...details, `remedy: ${remedyFor(failure)}`, ...(design ? [`design: ${design.command}`] : [])];
+  const lines = [...details, `remedy: ${adviceForStore(failure)}`, ...(design ? [`design: ${design.command}`] : [])];
   const places = [
-    ...(store.declared ? [`store: ${store.name} (${at(store.declared, shown)})`] : []),
-    `test: ${test.name} (${at(test, shown)})`,
+    ...(store.declared ? [`store: ${store.name} (${formatLocation(store.declared, shown)})`] : []),
+    `test: ${test.name} (${formatLocation(test, shown)})`,
   ];
   return [
     stepLines(failure.steps, shown, colours, width),
@@ -44,12 +54,12 @@ function story(finding: StoreFinding, shown: Shown, colours: Colours, width: num
 }
 
 /** Lays out the steps in one column per node, wrapping each within its column. */
-function stepLines(steps: readonly ShownStep[], shown: Shown, colours: Colours, width: number): readonly string[] {
+function stepLines(steps: readonly ShownStep[], shown: PathFormatter, colours: Colours, width: number): readonly string[] {
   const gutter = String(steps.length).length + 2;
   const most = Math.max(20, Math.floor((Math.min(width, 120) - gutter - 5) / 2));
   const piece = new RegExp(String.raw`\S.{0,${most - 1}}(?= |$)|\S+`, 'g');
   const rows = steps.flatMap(({ node, text, place }, index) => {
-    const where = place ? oneLine(at(place, shown)) : '';
+    const where = place ? oneLine(formatLocation(place, shown)) : '';
     const lines = node ? (`${oneLine(text)}  ${where}`.match(piece) ?? []) : [`── ${oneLine(text)} ──`];
     return lines.map((line, row) => ({ number: row === 0 ? String(index + 1) : '', node, line: line.trimEnd(), where }));
   });
@@ -63,7 +73,7 @@ function stepLines(steps: readonly ShownStep[], shown: Shown, colours: Colours, 
   ];
 }
 
-function storeLines(stores: readonly ShownStore[], shown: Shown, colours: Colours): readonly string[] {
+function storeLines(stores: readonly ShownStore[], shown: PathFormatter, colours: Colours): readonly string[] {
   const paints: Partial<Record<ShownStore['status'], Colours['dim']>> = {
     failed: colours.red,
     passed: colours.green,
@@ -74,18 +84,18 @@ function storeLines(stores: readonly ShownStore[], shown: Shown, colours: Colour
     const place = written ?? declared;
     const why = status === 'not-crossed' ? 'a request writes it, and no tested request reads it afterwards' : reason;
     const word = (paints[status] ?? String)(status.replace('-', ' ').padEnd(width));
-    return `  ${word}  ${oneLine(`${name}${place ? ` (${at(place, shown)})` : ''}${why ? `: ${why}` : ''}`)}`;
+    return `  ${word}  ${oneLine(`${name}${place ? ` (${formatLocation(place, shown)})` : ''}${why ? `: ${why}` : ''}`)}`;
   });
 }
 
 /** Lists the tests that gave no result (already failing, inconclusive or not run), followed by the run's notes. */
 function gapLines(
   { tests: { ran, failing, inconclusive, notRun }, notes, stopped }: TestDrillReport,
-  shown: Shown,
+  shown: PathFormatter,
   mostReasons = 3,
 ): readonly string[] {
   const byReason = (title: string, tests: readonly TestWithReason[]) => {
-    const groups = [...groupBy(tests, ({ reason }) => shortened(reason.trim().split('\n')[0] ?? '', 200))].sort(
+    const groups = [...groupBy(tests, ({ reason }) => truncateLine(reason.trim().split('\n')[0] ?? '', 200))].sort(
       ([, a], [, b]) => b.length - a.length,
     );
     const more = groups.slice(mostReasons).flatMap(([, own]) => own).length;
@@ -95,41 +105,43 @@ function gapLines(
         .slice(0, mostReasons)
         .map(
           ([reason, [first, ...others]]) =>
-            `  ${oneLine(`${first && at(first, shown)}${others.length > 0 ? ` and ${others.length} more` : ''}: ${reason}`)}`,
+            `  ${oneLine(`${first && formatLocation(first, shown)}${others.length > 0 ? ` and ${others.length} more` : ''}: ${reason}`)}`,
         ),
       ...(more > 0 ? [`  … and ${more} more, which --verbose lists.`] : []),
     ];
   };
   return [
     ...byReason(
-      `Left out: ${failing.length} of ${counted(ran, 'test')}, which already ${failing.length === 1 ? 'fails' : 'fail'} on one node.`,
+      `Left out: ${failing.length} of ${countWithNoun(ran, 'test')}, which already ${failing.length === 1 ? 'fails' : 'fail'} on one node.`,
       failing,
     ),
-    ...byReason(`Inconclusive on two nodes: ${counted(inconclusive.length, 'test')}.`, inconclusive),
-    ...(notRun > 0 ? [oneLine(`Not run on two nodes: ${counted(notRun, 'test')}${stopped ? `, because ${stopped.message}` : '.'}`)] : []),
+    ...byReason(`Inconclusive on two nodes: ${countWithNoun(inconclusive.length, 'test')}.`, inconclusive),
+    ...(notRun > 0
+      ? [oneLine(`Not run on two nodes: ${countWithNoun(notRun, 'test')}${stopped ? `, because ${stopped.message}` : '.'}`)]
+      : []),
     ...notes.map(oneLine),
   ];
 }
 
 /** Returns the summary's lines on stores and coverage gaps, without the verdict. */
-export function coverageOf(report: Report, run: TestDrillReport, shown: Shown): readonly string[] {
-  return [...storeLines(storesOf(report, run), shown, plain), ...gapLines(run, shown)];
+export function coverageOf(report: Report, run: TestDrillReport, shown: PathFormatter): readonly string[] {
+  return [...storeLines(storesOf(report, run), shown, noColours), ...gapLines(run, shown)];
 }
 
-export function verdictOf(report: Report, run: TestDrillReport, asked: Asked): string {
+export function verdictOf(report: Report, run: TestDrillReport, asked: SummaryOptions): string {
   const stores = storesOf(report, run);
   const amount = (wanted: ShownStore['status']) => stores.filter(({ status }) => status === wanted).length;
-  const [failed, passed, crossed] = [amount('failed'), amount('passed'), stores.filter(isCrossed).length];
+  const [failed, passed, crossed] = [amount('failed'), amount('passed'), stores.filter(hasTwoNodeVerdict).length];
   const { ran, onTwoNodes } = run.tests;
   const where = (word: string) => `on two nodes${asked.rolling ? ` ${word} across a deploy` : ''}`;
-  const share = onTwoNodes > 0 ? ` ${onTwoNodes} of ${counted(ran, 'test')} ran there${asked.isShard ? ' in this shard' : ''}.` : '';
-  if (failed > 0) return `${failed < crossed ? `${failed} of ` : ''}${counted(crossed, 'store')} failed ${where('or')}.${share}`;
+  const share = onTwoNodes > 0 ? ` ${onTwoNodes} of ${countWithNoun(ran, 'test')} ran there${asked.isShard ? ' in this shard' : ''}.` : '';
+  if (failed > 0) return `${failed < crossed ? `${failed} of ` : ''}${countWithNoun(crossed, 'store')} failed ${where('or')}.${share}`;
   if (passed < crossed) return `No ${amount('fixed') > 0 ? 'other' : 'new'} failure ${where('or')}.${share}`;
-  if (passed > 0) return `${counted(passed, 'store')} passed ${where('and')}${run.stopped ? ' before the run stopped' : ''}.${share}`;
+  if (passed > 0) return `${countWithNoun(passed, 'store')} passed ${where('and')}${run.stopped ? ' before the run stopped' : ''}.${share}`;
   return `Nothing was checked on two nodes: ${whyUnchecked(run, stores, asked)}.`;
 }
 
-function whyUnchecked({ stopped, tests }: TestDrillReport, stores: readonly ShownStore[], { since, isShard }: Asked): string {
+function whyUnchecked({ stopped, tests }: TestDrillReport, stores: readonly ShownStore[], { since, isShard }: SummaryOptions): string {
   const has = (wanted: ShownStore['status']) => stores.some(({ status }) => status === wanted);
   if (stopped) return 'the run stopped early';
   if (tests.ran === 0) return since === undefined ? 'no test ran' : `no test reaches what has changed since ${since}`;

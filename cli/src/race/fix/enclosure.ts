@@ -1,26 +1,34 @@
 /** Finds the code that an edit wraps, for example in a transaction, and inserts probes that record whether that code ran. */
 import { createHash } from 'node:crypto';
 import { diffLines } from 'diff';
-import { type Enclosed, enclosedBy, type Site } from '../../../../core/cures/enclosed';
 import { groupBy, textOf } from '../../../../core/elixir/facts';
+import { type EnclosedRisks, enclosedRisksOf, type Site } from '../../../../core/race-fixes/enclosed';
 import { lineAt, lineStarts } from '../../../../core/text/positions';
-import type { Edit, Enclosure, NamedPlace } from '../../../../lab/race/proof/edit';
-import { openEdited } from '../candidates';
+import type { Edit, NamedPlace, TransactionScope } from '../../../../lab/race/proof/edit';
+import { openEditedProject } from '../candidates';
 
 /** `texts` has the files' contents after earlier edits, by path. */
-export async function enclosureOf({ files }: Edit, root: string, texts: ReadonlyMap<string, string>): Promise<Enclosure> {
+export async function enclosureOf({ files }: Edit, root: string, texts: ReadonlyMap<string, string>): Promise<TransactionScope> {
   const edited = new Map([...texts, ...files.map(({ path, after }) => [path, after] as const)]);
-  const [former, now] = [await openEdited(root, texts), await openEdited(root, edited)];
+  const [former, now] = [await openEditedProject(root, texts), await openEditedProject(root, edited)];
   if (!former || !now) throw new Error('the project cannot be read');
-  const saved = texts.size === 0 ? former : await openEdited(root, new Map());
+  const saved = texts.size === 0 ? former : await openEditedProject(root, new Map());
   const prefix = createHash('sha256')
     .update(JSON.stringify([...edited.values()]))
     .digest('hex');
-  return withProbes(enclosedBy(former.scene, files, now.scene), prefix.slice(0, 12), (path) => saved?.scene.project.textOf(path) ?? '');
+  return withProbes(
+    enclosedRisksOf(former.scene, files, now.scene),
+    prefix.slice(0, 12),
+    (path) => saved?.scene.project.textOf(path) ?? '',
+  );
 }
 
 /** `prefix` makes the probe ids unique to this edit. `savedText` returns a file's unedited text, which the reported locations refer to. */
-export function withProbes({ acting, aborting, undoing, slow }: Enclosed, prefix: string, savedText: (path: string) => string): Enclosure {
+export function withProbes(
+  { acting, aborting, undoing, slow }: EnclosedRisks,
+  prefix: string,
+  savedText: (path: string) => string,
+): TransactionScope {
   const placeOf = (site: Site) => namedPlaceOf(site, savedText(site.file.path));
   const probes = acting.map((site, index) => ({ ...site, id: `${prefix}-${index}` }));
   const texts = [...groupBy(probes, ({ file }) => file)].map(([file, own]) => {

@@ -9,10 +9,10 @@ const mayHaveEdit = ({ severity, failure: { rule, steps, remedy } }: RaceFinding
   remedy === undefined &&
   steps.some(({ label }) => /^(?:INSERT|UPDATE|DELETE) /.test(label));
 
-export const toFindFixes = (report: Report): readonly string[] =>
+export const findFixesAdvice = (report: Report): readonly string[] =>
   raceFindingsOf(report).some(({ finding }) => mayHaveEdit(finding))
     ? ['Run it again with --diff to look for a proven fix, or with --fix to apply one.']
     : [];
 
 /** `size` is a phrase such as `2 findings in 1 file`. */
-export const toApply = (size: string): string => `--fix applies these edits, for ${size}.`;
+export const applyFixesAdvice = (size: string): string => `--fix applies these edits, for ${size}.`;

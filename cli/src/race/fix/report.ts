@@ -1,43 +1,43 @@
 /** Applies or prints the proven edits, and reports the run with them. */
 import path from 'node:path';
-import { counted } from '../../../../core/text/words';
+import { countWithNoun } from '../../../../core/text/words';
 import type { RaceReport } from '../../../../lab/race/result';
 import { patchOf } from '../../check/patch';
-import { shownFrom } from '../../files/shown-paths';
-import type { LabRun, Outcome } from '../../lab/command';
+import { createPathFormatter } from '../../files/shown-paths';
+import type { LabOutcome, LabRun } from '../../lab/command';
 import { labFindingsOf } from '../../lab/findings';
 import type { Findings, Report } from '../../output/report';
 import type { Host } from '../../terminal/host';
-import { oneLine, plain } from '../../terminal/text';
-import type { Target } from './choice';
-import type { Fixing } from './flags';
-import { toApply } from './next-command';
-import { type Attempt, jsonFiles, jsonFix, provenTexts, unprovenTexts } from './text';
-import { filesOf, writeEdits } from './write';
+import { noColours, oneLine } from '../../terminal/text';
+import type { FixTarget } from './choice';
+import type { FixOptions } from './flags';
+import { applyFixesAdvice } from './next-command';
+import { type FixAttempt, jsonFiles, jsonFix, provenTexts, unprovenTexts } from './text';
+import { mergeEditedFiles, writeEdits } from './write';
 
-export interface Tried {
-  readonly fixing: Fixing;
-  readonly outcome: Outcome;
+export interface FixRun {
+  readonly fixing: FixOptions;
+  readonly outcome: LabOutcome;
   /** The report before any fix, with all findings. */
   readonly found: Report;
-  readonly chosen: readonly Target[];
+  readonly chosen: readonly FixTarget[];
   /** The key of a JSON finding under which `fix` is added. */
   readonly field: 'race' | 'twoNodes';
 }
 
-type Finding = Target['finding'];
+type Finding = FixTarget['finding'];
 
 /** As in `check`, the report and the exit status are about what remains after `--fix`. */
 export async function reportFixes(
   race: Pick<RaceReport, 'root' | 'fixes' | 'stopped' | 'proofMs'>,
-  { fixing, outcome, found, chosen, field }: Tried,
+  { fixing, outcome, found, chosen, field }: FixRun,
   labRun: LabRun,
   host: Host,
 ): ReturnType<LabRun['report']> {
   const { root, fixes = [] } = race;
-  const shown = shownFrom(host.cwd, root);
-  const attempts = chosen.flatMap((each, index): Attempt[] => (fixes[index] ? [{ chosen: each, fix: fixes[index] }] : []));
-  const files = filesOf(fixes);
+  const shown = createPathFormatter(host.cwd, root);
+  const attempts = chosen.flatMap((each, index): FixAttempt[] => (fixes[index] ? [{ chosen: each, fix: fixes[index] }] : []));
+  const files = mergeEditedFiles(fixes);
   for (const attempt of attempts) attempt.chosen.ruleOut?.(attempt.fix);
   const isInterrupted = race.stopped === 'interrupted';
   const obstacle = fixing.writes && !isInterrupted ? writeEdits(files, root) : undefined;
@@ -45,7 +45,7 @@ export async function reportFixes(
   const attemptAt = ({ failure }: Finding) => attempts.find((each) => each.chosen.finding.failure === failure);
   const isFixed = (finding: Finding) => isApplied && (attemptAt(finding)?.fix.status ?? 'unproven') !== 'unproven';
   const amount = attempts.filter(({ fix }) => fix.status !== 'unproven').length;
-  const size = `${counted(amount, 'finding')} in ${counted(files.length, 'file')}`;
+  const size = `${countWithNoun(amount, 'finding')} in ${countWithNoun(files.length, 'file')}`;
 
   const withFixes = (report: Report) => {
     const json = outcome.json(report, shown) as { readonly findings: readonly Readonly<Record<string, object>>[] };
@@ -59,7 +59,7 @@ export async function reportFixes(
     ...outcome,
     ...(isApplied && { done: `Fixed ${size}.`, ran: typeof outcome.ran === 'string' ? `Before the edits: ${outcome.ran}` : outcome.ran }),
     isReplaced: fixing.printsPatch,
-    fold: (all) => without(outcome.fold?.(all) ?? all, isFixed),
+    fold: (all) => withoutFixedFindings(outcome.fold?.(all) ?? all, isFixed),
     pretty(remaining, _, colours) {
       const paragraphs = [
         ...provenTexts(attempts, isApplied ? 'Fixed' : 'Would fix', colours, shown),
@@ -89,8 +89,9 @@ export async function reportFixes(
       host.stdout.write(
         patchOf({ target: { file: path.resolve(root, file), shown: shown(file) }, before, after, encoding: undefined }, host),
       );
-    for (const text of [...provenTexts(attempts, 'Would fix', plain), ...unprovenTexts(attempts, plain, shown, true)]) host.note(text);
-    host.note(`${report.conclusion}${files.length > 0 ? ` ${toApply(size)}` : ''}`);
+    for (const text of [...provenTexts(attempts, 'Would fix', noColours), ...unprovenTexts(attempts, noColours, shown, true)])
+      host.note(text);
+    host.note(`${report.conclusion}${files.length > 0 ? ` ${applyFixesAdvice(size)}` : ''}`);
   }
   if (fixing.only && chosen.length === 0)
     host.note(oneLine(`no error or warning at ${fixing.only.path}:${fixing.only.line}, so no edit was tried.`));
@@ -100,7 +101,7 @@ export async function reportFixes(
   return { report, status: obstacle ? 2 : status };
 }
 
-function without(all: Findings, isFixed: (finding: Finding) => boolean): Findings {
+function withoutFixedFindings(all: Findings, isFixed: (finding: Finding) => boolean): Findings {
   const results = all.results.map((result) => ({
     ...result,
     findings: result.findings.filter((finding) => !isFixed(finding as Finding)),

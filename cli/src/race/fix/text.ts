@@ -1,18 +1,18 @@
 /** Renders the tried edits and their proofs as text or JSON. */
 import { structuredPatch } from 'diff';
-import type { EditedFile, Fix, Withheld } from '../../../../lab/race/proof/edit';
-import type { Shown } from '../../files/shown-paths';
-import { type Colours, oneLine, plain, printable } from '../../terminal/text';
-import type { Target } from './choice';
+import type { EditedFile, Fix, WithheldEdit } from '../../../../lab/race/proof/edit';
+import type { PathFormatter } from '../../files/shown-paths';
+import { type Colours, noColours, oneLine, printable } from '../../terminal/text';
+import type { FixTarget } from './choice';
 
 /** A finding, and the result of trying its candidate edits. */
-export interface Attempt {
-  readonly chosen: Target;
+export interface FixAttempt {
+  readonly chosen: FixTarget;
   readonly fix: Fix;
 }
 
 /** Each hunk begins with `@@ path:line`. */
-function hunkLines({ path, before = '', after }: EditedFile, shown: Shown, colours: Colours): readonly string[] {
+function hunkLines({ path, before = '', after }: EditedFile, shown: PathFormatter, colours: Colours): readonly string[] {
   return structuredPatch(path, path, before, after, undefined, undefined, { context: 1 }).hunks.flatMap(({ newStart, lines }) => [
     colours.dim(`@@ ${oneLine(shown(path))}:${newStart}`),
     ...lines
@@ -22,18 +22,18 @@ function hunkLines({ path, before = '', after }: EditedFile, shown: Shown, colou
 }
 
 /** Returns a paragraph for each proven edit, starting with `verb`: `Fixed` or `Would fix`. */
-export function provenTexts(attempts: readonly Attempt[], verb: string, colours: Colours, hunksIn?: Shown): readonly string[] {
+export function provenTexts(attempts: readonly FixAttempt[], verb: string, colours: Colours, hunksIn?: PathFormatter): readonly string[] {
   const proven = attempts.flatMap(({ chosen, fix }, index) => (fix.status === 'proven' ? { chosen, fix, index } : []));
   proven.sort((x, y) => x.fix.turn - y.fix.turn);
   return proven.flatMap(({ chosen, fix, index }) => {
-    const cured = attempts.flatMap((other) => (other.fix.status === 'cured' && other.fix.by === index ? [other.chosen.name] : []));
+    const alsoFixed = attempts.flatMap((other) => (other.fix.status === 'cured' && other.fix.by === index ? [other.chosen.name] : []));
     const isFirst = fix.turn === 0;
     const hunks = hunksIn ? fix.edit.files.flatMap((file) => hunkLines(file, hunksIn, colours)) : [];
     const lines = [
       oneLine(chosen.finding.message),
       ...(hunks.length > 0 ? ['', ...hunks, ''] : []),
       oneLine(`Proven: ${fix.proof.replace(/^./, (letter) => letter.toLowerCase())}`),
-      ...(cured.length > 0 ? [oneLine(`${isFirst ? 'It' : 'With the edits above, it'} also fixes ${cured.join(', ')}.`)] : []),
+      ...(alsoFixed.length > 0 ? [oneLine(`${isFirst ? 'It' : 'With the edits above, it'} also fixes ${alsoFixed.join(', ')}.`)] : []),
       ...fix.edit.caveats.map((caveat) => colours.yellow(oneLine(caveat))),
     ];
     return [[colours.bold(oneLine(`${verb} ${chosen.name}: ${fix.edit.title}`)), ...lines.map((line) => line && `  ${line}`)].join('\n')];
@@ -43,7 +43,12 @@ export function provenTexts(attempts: readonly Attempt[], verb: string, colours:
 /**
  * Returns a paragraph for each finding without a proven edit. Advice that the report shows anyway is included only if `withAdvice` is set.
  */
-export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, shown: Shown, withRemedy = false): readonly string[] {
+export function unprovenTexts(
+  attempts: readonly FixAttempt[],
+  colours: Colours,
+  shown: PathFormatter,
+  withAdvice = false,
+): readonly string[] {
   return attempts.flatMap(({ chosen, fix }) => {
     if (fix.status !== 'unproven') return [];
     const { withheld } = fix;
@@ -54,7 +59,7 @@ export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, sh
     const edit = withheld ? withheldLines(withheld, first === chosen ? undefined : first, shown, colours) : [];
     const lines = [
       ...rejected.flatMap(({ title, reason }) => [`Tried: ${title}`, `  Rejected: ${reason}`]),
-      ...(chosen.remedy && (withRemedy || chosen.remedy !== chosen.usualRemedy) ? [`By hand: ${chosen.remedy}`] : []),
+      ...(chosen.remedy && (withAdvice || chosen.remedy !== chosen.usualAdvice) ? [`By hand: ${chosen.remedy}`] : []),
     ];
     return [
       [
@@ -65,16 +70,17 @@ export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, sh
   });
 }
 
-const isSameEdit = (x: Withheld | undefined, y: Withheld): boolean => JSON.stringify(x?.edit.files) === JSON.stringify(y.edit.files);
+const isSameEdit = (x: WithheldEdit | undefined, y: WithheldEdit): boolean =>
+  JSON.stringify(x?.edit.files) === JSON.stringify(y.edit.files);
 
 /**
  * Renders an edit that ends the race but needs review. If the finding `earlier` has already shown the same edit, refers to it instead of
  * repeating the diff.
  */
 function withheldLines(
-  { edit, because, reason }: Withheld,
-  earlier: Target | undefined,
-  shown: Shown,
+  { edit, because, reason }: WithheldEdit,
+  earlier: FixTarget | undefined,
+  shown: PathFormatter,
   colours: Colours,
 ): readonly string[] {
   return [
@@ -84,17 +90,17 @@ function withheldLines(
   ];
 }
 
-const verdictOf = (because: Withheld['because']): string => (because === 'not-run' ? 'Not proven' : 'Not recommended');
+const verdictOf = (because: WithheldEdit['because']): string => (because === 'not-run' ? 'Not proven' : 'Not recommended');
 
-function jsonWithheld({ edit: { title, caveats, files }, ...doubt }: Withheld, shown: Shown): object {
-  const hunks = files.flatMap((file) => hunkLines(file, shown, plain)).join('\n');
+function jsonWithheld({ edit: { title, caveats, files }, ...doubt }: WithheldEdit, shown: PathFormatter): object {
+  const hunks = files.flatMap((file) => hunkLines(file, shown, noColours)).join('\n');
   return { ...doubt, path: shown(doubt.path), verdict: verdictOf(doubt.because), title, caveats, files: jsonFiles(files, shown), hunks };
 }
 
-export const jsonFiles = (files: readonly EditedFile[], shown: Shown) =>
+export const jsonFiles = (files: readonly EditedFile[], shown: PathFormatter) =>
   files.map(({ path, before, after }) => ({ path: shown(path), before: before ?? null, after }));
 
-export function jsonFix({ chosen, fix }: Attempt, attempts: readonly Attempt[], shown: Shown): object {
+export function jsonFix({ chosen, fix }: FixAttempt, attempts: readonly FixAttempt[], shown: PathFormatter): object {
   const { status, tried } = fix;
   if (fix.status === 'unproven')
     return { status, tried, withheld: fix.withheld && jsonWithheld(fix.withheld, shown), stopped: fix.stopped, remedy: chosen.remedy };

@@ -6,7 +6,7 @@ import type { EditedFile, Fix } from '../../../../lab/race/proof/edit';
 import { checkWritable, writeFile } from '../../files/atomic-write';
 
 /** Merges the proven edits per file: `before` is the text before the first edit, and `after` the text after the last. */
-export function filesOf(fixes: readonly Fix[]): readonly EditedFile[] {
+export function mergeEditedFiles(fixes: readonly Fix[]): readonly EditedFile[] {
   const files = new Map<string, EditedFile>();
   const proven = fixes.filter((fix) => fix.status === 'proven').sort((x, y) => x.turn - y.turn);
   for (const file of proven.flatMap(({ edit }) => edit.files))
@@ -14,7 +14,7 @@ export function filesOf(fixes: readonly Fix[]): readonly EditedFile[] {
   return [...files.values()];
 }
 
-const changed = 'has changed since the run began';
+const fileChangedMessage = 'has changed since the run began';
 
 /** Returns undefined on success. Otherwise rolls back, and returns the file that failed and the reason. */
 export function writeEdits(files: readonly EditedFile[], root: string): { readonly path: string; readonly reason: string } | undefined {
@@ -43,7 +43,7 @@ export function writeEdits(files: readonly EditedFile[], root: string): { readon
 
 function failureOf(step: () => boolean): string | undefined {
   try {
-    return step() ? undefined : changed;
+    return step() ? undefined : fileChangedMessage;
   } catch (error) {
     return `cannot be written: ${reasonOf(error)}`;
   }

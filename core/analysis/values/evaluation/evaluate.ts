@@ -34,17 +34,17 @@ import {
 
 const depthLimit = 200;
 
-interface State {
+interface EvaluatorState {
   readonly file: FileFacts;
   /** Memoized values, by expression id. */
   readonly values: Map<number, Value>;
   readonly at: (e: Expr) => Value;
-  readonly taken: Taken | undefined;
+  readonly taken: BranchChooser | undefined;
   depth: number;
 }
 
 /** Returns the branch that is assumed to run: null for a missing one (`if` without `else`), undefined for no assumption. */
-export type Taken = (branching: Expr) => Expr | null | undefined;
+export type BranchChooser = (branching: Expr) => Expr | null | undefined;
 
 const stateOf = onceFor((file: FileFacts) => newState(file));
 
@@ -76,16 +76,16 @@ export function optionsIn(file: FileFacts, options: Expr | undefined): ReadonlyM
 }
 
 /** Returns an evaluator that assumes the branches that `taken` selects. */
-export function evaluatorWhere(file: FileFacts, taken: Taken): (e: Expr) => Value {
+export function evaluatorWhere(file: FileFacts, taken: BranchChooser): (e: Expr) => Value {
   return newState(file, taken).at;
 }
 
-function newState(file: FileFacts, taken?: Taken): State {
-  const state: State = { file, values: new Map(), at: (e) => valueIn(state, e), taken, depth: 0 };
+function newState(file: FileFacts, taken?: BranchChooser): EvaluatorState {
+  const state: EvaluatorState = { file, values: new Map(), at: (e) => valueIn(state, e), taken, depth: 0 };
   return state;
 }
 
-function valueIn(state: State, e: Expr): Value {
+function valueIn(state: EvaluatorState, e: Expr): Value {
   const known = state.values.get(e.id);
   if (known) return known;
   if (state.depth >= depthLimit) return unknown(e);
@@ -103,7 +103,7 @@ function valueIn(state: State, e: Expr): Value {
   }
 }
 
-function compute(state: State, e: Expr): Value {
+function compute(state: EvaluatorState, e: Expr): Value {
   const { at } = state;
   const taken = state.taken?.(e);
   if (taken !== undefined) return taken ? at(taken) : nil(e);
@@ -132,9 +132,9 @@ function compute(state: State, e: Expr): Value {
     case 'sigil':
       return /^[sSC]$/.test(e.name) && e.parts.length === 0 ? text(e, [e.text]) : unknown(e);
     case 'variable':
-      return e.name === '__DIR__' ? text(e, [`/${directoryOf(state.file.path)}`]) : variable(state, e);
+      return e.name === '__DIR__' ? text(e, [`/${directoryOf(state.file.path)}`]) : evaluateVariable(state, e);
     case 'attribute':
-      return defined(state, e);
+      return evaluateDefinitions(state, e);
     case 'attribute-write':
     case 'match':
       return at(e.value);
@@ -151,7 +151,7 @@ function compute(state: State, e: Expr): Value {
       return { kind: 'map', items, open: whole.open, expr: e, ...(e.struct?.kind === 'alias' && { struct: e.struct.name }) };
     }
     case 'binary':
-      return binary(e, at);
+      return evaluateBinary(e, at);
     case 'block': {
       const last = e.body.at(-1);
       return last ? at(last) : nil(e);
@@ -166,13 +166,13 @@ function compute(state: State, e: Expr): Value {
     case 'try':
       return join(e, [at(e.body), ...e.rescue.map((c) => at(c.body)), ...e.catch.map((c) => at(c.body))]);
     case 'for':
-      return comprehension(e, at);
+      return evaluateComprehension(e, at);
     case 'access':
-      return access(e, at);
+      return evaluateAccess(e, at);
     case 'field':
       return lookUp(at(e.subject), e.name) ?? unknown(e);
     case 'call':
-      return callValue(e, at) ?? defined(state, e);
+      return callValue(e, at) ?? evaluateDefinitions(state, e);
     default:
       return unknown(e);
   }
@@ -187,7 +187,7 @@ function withFallback(e: Expr, value: Value | undefined, last: Value, depth = 0)
 
 const nil = (expr: Expr): Value => ({ kind: 'atom', value: 'nil', expr });
 
-function binary(e: Binary, at: (e: Expr) => Value): Value {
+function evaluateBinary(e: Binary, at: (e: Expr) => Value): Value {
   switch (e.operator) {
     case '++':
       return concat(e, [at(e.left), at(e.right)]);
@@ -214,7 +214,7 @@ function binary(e: Binary, at: (e: Expr) => Value): Value {
 }
 
 /** `for x <- list, do: body` has as many items as the list; a filter may drop some. */
-function comprehension(e: For, at: (e: Expr) => Value): Value {
+function evaluateComprehension(e: For, at: (e: Expr) => Value): Value {
   if (e.clauses.length > 0 || e.options.length > 0) return unknown(e);
   const body = at(e.body);
   const [only, ...others] = e.steps;
@@ -227,18 +227,20 @@ function comprehension(e: For, at: (e: Expr) => Value): Value {
   );
 }
 
-function access(e: Access, at: (e: Expr) => Value): Value {
+function evaluateAccess(e: Access, at: (e: Expr) => Value): Value {
   const key = keyOf(at(e.key));
   return (key === undefined ? undefined : lookUp(at(e.subject), key)) ?? unknown(e);
 }
 
-function variable(state: State, e: Variable): Value {
+function evaluateVariable(state: EvaluatorState, e: Variable): Value {
   const source = bindingOf(state.file, e)?.source;
-  return source?.from === 'element' && source.path.length === 0 ? join(e, listOf(valueIn(state, source.expr)).items) : defined(state, e);
+  return source?.from === 'element' && source.path.length === 0
+    ? join(e, listOf(valueIn(state, source.expr)).items)
+    : evaluateDefinitions(state, e);
 }
 
 /** Evaluates a name as the join of its definitions: for a function of the file, its clause bodies, with parameters unknown. */
-function defined(state: State, e: Expr): Value {
+function evaluateDefinitions(state: EvaluatorState, e: Expr): Value {
   const values = definitionsOf(state.file, e).map(state.at);
   return values.length === 1 ? (values[0] as Value) : join(e, values);
 }

@@ -17,7 +17,7 @@ import {
   textOf,
   unknown,
   type Value,
-  without,
+  withoutKeys,
 } from './value';
 
 /** Evaluates the argument at an index. A missing argument is unknown. */
@@ -82,7 +82,7 @@ define('Keyword.put_new Map.put_new', (e, argument) => {
 
 define('Keyword.delete Map.delete', (e, argument) => {
   const key = keyOf(argument(1));
-  return key === undefined ? openList(e, argument(0)) : without(e, argument(0), new Set([key]));
+  return key === undefined ? openList(e, argument(0)) : withoutKeys(e, argument(0), new Set([key]));
 });
 
 define('Keyword.get Keyword.fetch! Map.get Map.fetch!', (e, argument) => {
@@ -131,10 +131,10 @@ define('String.to_atom String.to_existing_atom', (e, argument) => toAtom(e, argu
 
 define('to_string to_charlist String.to_charlist Atom.to_string Atom.to_charlist List.to_string', (e, argument) => {
   const given = argument(0);
-  return given.kind === 'unknown' ? passed(e, given) : text(e, piecesOf(given));
+  return given.kind === 'unknown' ? unknownWithSourceOf(e, given) : text(e, piecesOf(given));
 });
 
-define('String.to_integer String.trim String.downcase String.upcase', (e, argument) => passed(e, argument(0)));
+define('String.to_integer String.trim String.downcase String.upcase', (e, argument) => unknownWithSourceOf(e, argument(0)));
 
 define('inspect', (e, argument) => {
   const given = argument(0);
@@ -143,30 +143,30 @@ define('inspect', (e, argument) => {
 
 function toAtom(e: Expr, given: Value): Value {
   const known = textOf(given);
-  return known === undefined ? passed(e, given) : { kind: 'atom', value: known, expr: e };
+  return known === undefined ? unknownWithSourceOf(e, given) : { kind: 'atom', value: known, expr: e };
 }
 
 /** Returns an unknown value that keeps the source of `given`, such as its environment variable, across a conversion. */
-function passed(e: Expr, given: Value): Value {
+function unknownWithSourceOf(e: Expr, given: Value): Value {
   return given.kind === 'unknown' && given.source ? unknown(e, given.source) : unknown(e);
 }
 
 // --- durations
 
-const milliseconds: Readonly<Record<string, number>> = { seconds: 1_000, minutes: 60_000, hours: 3_600_000 };
+const timerUnitsMs: Readonly<Record<string, number>> = { seconds: 1_000, minutes: 60_000, hours: 3_600_000 };
 
 define(':timer.seconds :timer.minutes :timer.hours', (e, argument) => {
   const given = argument(0);
-  const unit = milliseconds[e.name];
+  const unit = timerUnitsMs[e.name];
   return given.kind === 'number' && unit !== undefined ? { kind: 'number', value: given.value * unit, expr: e } : unknown(e);
 });
 
-const ofTimeout: Readonly<Record<string, number>> = { ...milliseconds, days: 86_400_000, weeks: 604_800_000 };
+const timeoutUnitsMs: Readonly<Record<string, number>> = { ...timerUnitsMs, days: 86_400_000, weeks: 604_800_000 };
 
 define('to_timeout', (e, argument) => {
   const [only, ...others] = listOf(argument(0)).items;
   const [key, given] = only?.kind === 'tuple' ? only.items : [];
-  const unit = key && ofTimeout[`${textOf(key)}s`];
+  const unit = key && timeoutUnitsMs[`${textOf(key)}s`];
   return others.length === 0 && given?.kind === 'number' && unit !== undefined
     ? { kind: 'number', value: given.value * unit, expr: e }
     : unknown(e);

@@ -1,59 +1,59 @@
 /** The evaluator's abstract values, and operations on them. */
 import type { Expr } from '../../../elixir/ir';
 
-interface Known {
+interface ValueBase {
   /** Where the value is written: the literal, not the variable that names it. */
   readonly expr: Expr;
 }
-export interface AtomValue extends Known {
+export interface AtomValue extends ValueBase {
   readonly kind: 'atom';
   readonly value: string;
 }
-export interface ModuleValue extends Known {
+export interface ModuleValue extends ValueBase {
   readonly kind: 'module';
   readonly name: string;
 }
-export interface NumberValue extends Known {
+export interface NumberValue extends ValueBase {
   readonly kind: 'number';
   readonly value: number;
 }
 /** A string or charlist: known pieces, and the values of interpolations that are not known. */
-export interface TextValue extends Known {
+export interface TextValue extends ValueBase {
   readonly kind: 'text';
   readonly parts: readonly (string | Value)[];
 }
 /** A tuple. Also represents an entry of a keyword list or map, with two items; `expr` is then usually the pair. */
-export interface TupleValue extends Known {
+export interface TupleValue extends ValueBase {
   readonly kind: 'tuple';
   readonly items: readonly Value[];
 }
-export interface ListValue extends Known {
+export interface ListValue extends ValueBase {
   readonly kind: 'list';
   readonly items: readonly Value[];
   /** Whether the real list may have other items, or fewer. */
   readonly open: boolean;
 }
-export interface MapValue extends Known {
+export interface MapValue extends ValueBase {
   readonly kind: 'map';
   readonly items: readonly TupleValue[];
   readonly open: boolean;
   readonly struct?: string;
 }
 /** One of several values, depending on an unknown condition. */
-export interface EitherValue extends Known {
+export interface EitherValue extends ValueBase {
   readonly kind: 'either';
   readonly options: readonly Value[];
 }
-export interface UnknownValue extends Known {
+export interface UnknownValue extends ValueBase {
   readonly kind: 'unknown';
-  readonly source?: Source;
+  readonly source?: RuntimeSource;
   /** The default that applies if the source is unset. */
   readonly fallback?: Value;
 }
 export type Value = AtomValue | ModuleValue | NumberValue | TextValue | TupleValue | ListValue | MapValue | EitherValue | UnknownValue;
 
 /** Where an unknown value comes from at run time: an OS environment variable, the application environment, or `Mix.env()`. */
-export type Source =
+export type RuntimeSource =
   | { readonly kind: 'variable'; readonly name: string }
   | { readonly kind: 'configuration'; readonly app: string; readonly key: string }
   | { readonly kind: 'environment' };
@@ -153,7 +153,7 @@ export function listOf(value: Value): ListValue {
 
 // --- constructors
 
-export function unknown(expr: Expr, source?: Source, fallback?: Value): UnknownValue {
+export function unknown(expr: Expr, source?: RuntimeSource, fallback?: Value): UnknownValue {
   if (!source && !fallback) return { kind: 'unknown', expr };
   return { kind: 'unknown', expr, ...(source && { source }), ...(fallback && { fallback }) };
 }
@@ -232,7 +232,7 @@ export function flattened(expr: Expr, value: Value): ListValue {
 }
 
 /** A keyword list or map without some keys. */
-export function without(expr: Expr, value: Value, names: ReadonlySet<string>): ListValue {
+export function withoutKeys(expr: Expr, value: Value, names: ReadonlySet<string>): ListValue {
   const whole = listOf(value);
   return { ...whole, items: whole.items.filter((item) => !names.has(entryOf(item)?.name ?? '')), expr };
 }
@@ -241,14 +241,14 @@ export function without(expr: Expr, value: Value, names: ReadonlySet<string>): L
 export function merge(expr: Expr, base: Value, over: Value): ListValue {
   const later = listOf(over);
   const names = new Set(later.items.flatMap((item) => entryOf(item)?.name ?? []));
-  return concat(expr, [without(expr, base, names), later]);
+  return concat(expr, [withoutKeys(expr, base, names), later]);
 }
 
 /** `Keyword.put`; the entry's expression is the call. */
 export function put(expr: Expr, base: Value, key: Value, value: Value): ListValue {
   const entry: TupleValue = { kind: 'tuple', items: [key, value], expr };
   const name = keyOf(key);
-  const rest = name === undefined ? { ...listOf(base), open: true } : without(expr, base, new Set([name]));
+  const rest = name === undefined ? { ...listOf(base), open: true } : withoutKeys(expr, base, new Set([name]));
   return list(expr, [entry, ...rest.items], rest.open);
 }
 

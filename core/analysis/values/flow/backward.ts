@@ -11,14 +11,26 @@ import {
   parentOf,
 } from '../../../elixir/facts';
 import { arrowValuesOf, type Call, children, type Expr, isAtom, type Variable } from '../../../elixir/ir';
-import { step } from '../../../elixir/step-budget';
+import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { bindingOf } from '../bindings';
 import { bodiesOf, branchEndsOf, calledFunction, capturesOf, clausesCalledBy, definitionsOf, localCallsOf, partOf } from '../data-flow';
-import { answersOf } from '../result-branches';
+import { resultOccurrencesOf } from '../result-branches';
 import { argumentParts, resultParts, returnedBy } from './containers';
-import { below, each, everything, isWildcard, type Part, patternAround, placeIn, type Selectors, underKey, values, within } from './parts';
-import { childOptionsIn, keyOf, type Place, placeRead, storedBy, tagIn, writesTo } from './places';
+import {
+  childPathIn,
+  everything,
+  isWildcard,
+  mapValuesPath,
+  type Part,
+  partWithin,
+  pathForKey,
+  patternAround,
+  type Selectors,
+  stripPathPrefix,
+  withPath,
+} from './parts';
+import { childOptionsIn, placeKeyOf, placeRead, type StoragePlace, storedBy, tagIn, writesTo } from './places';
 
 /**
  * Configures a backward trace. `stopAt`, `from` and `through` are called in that order for each visited expression `e`, where `path`
@@ -34,7 +46,7 @@ export interface Flow<Found> {
   /** Returns the parts to visit on entering a function, instead of its return values. */
   inside?(file: FileFacts, def: FunctionDef, path: Selectors): readonly Part[];
   /** Called where the trace would end, except at a barrier. May return parts with which to continue. */
-  beyond?(file: FileFacts, end: End): readonly Part[] | undefined;
+  beyond?(file: FileFacts, end: TraceEnd): readonly Part[] | undefined;
   /** The kinds of ports through which the trace enters other files. All by default; each costs parsing those files. */
   readonly crosses?: readonly Port['kind'][];
   /** Whether the result of an operator, interpolation or unknown function derives from all its operands, as for the path `everything`. */
@@ -62,18 +74,18 @@ export interface Visit {
   readonly previous: Visit | undefined;
 }
 
-type Named = { readonly module: string; readonly name: string; readonly arity: number };
+type FunctionRef = { readonly module: string; readonly name: string; readonly arity: number };
 
 /** Where a value enters a file. */
 export type Port =
-  | Place
-  | (Named & { readonly kind: 'result' })
-  | (Named & { readonly kind: 'argument'; readonly index: number })
+  | StoragePlace
+  | (FunctionRef & { readonly kind: 'result' })
+  | (FunctionRef & { readonly kind: 'argument'; readonly index: number })
   /** An argument of the call through which the file was entered. */
   | { readonly kind: 'caller'; readonly index: number };
 
 /** Where a trace ends without finding a source. Only `literal` and `barrier` rule out a source further back. */
-export interface End {
+export interface TraceEnd {
   readonly kind: 'literal' | 'barrier' | 'operator' | 'call' | 'parameter' | 'message' | 'stored' | 'unknown';
   readonly at: Visit;
   /** The port and path at which the trace can continue in other files. */
@@ -85,7 +97,7 @@ export interface End {
 export interface Trace<Found> {
   /** Sorted nearest first. */
   readonly sources: readonly { readonly found: Found; readonly at: Visit }[];
-  readonly ends: readonly End[];
+  readonly ends: readonly TraceEnd[];
   readonly visits: readonly Visit[];
 }
 
@@ -136,23 +148,23 @@ export function partsAt(file: FileFacts, port: Port, path: Selectors, flow?: Flo
     const module = findModule(file, port.module);
     const def = module && findFunction(module, port.name, port.arity);
     if (!def) return [[], []];
-    return [flow?.inside?.(file, def, path) ?? each(bodiesOf(def), path), [{ def: idOf(def), call: undefined, arity: port.arity }]];
+    return [flow?.inside?.(file, def, path) ?? withPath(bodiesOf(def), path), [{ def: idOf(def), call: undefined, arity: port.arity }]];
   }
   if (port.kind === 'argument') {
     const passed = callsTo(file, [`${port.module}.${port.name}/${port.arity}`]).map(({ args }) => args[port.index]);
     const isChild = port.arity === 1 && /^(?:start_link|child_spec)$/.test(port.name);
-    return [each([...passed, ...(isChild ? (childOptionsIn(file).get(port.module) ?? []) : [])], path), []];
+    return [withPath([...passed, ...(isChild ? (childOptionsIn(file).get(port.module) ?? []) : [])], path), []];
   }
   const parts = writesTo(file, port).flatMap(({ way, value, from }) => {
-    const rest = below(way, path);
-    return rest ? each([value], [...from, ...rest]) : [];
+    const rest = stripPathPrefix(way, path);
+    return rest ? withPath([value], [...from, ...rest]) : [];
   });
   return [parts, []];
 }
 
 class Tracer<Found> {
   private readonly sources: { found: Found; at: Visit }[] = [];
-  private readonly ends: End[] = [];
+  private readonly ends: TraceEnd[] = [];
   private readonly visits: Visit[] = [];
   private readonly seen = new Set<string | number>();
   private readonly deepPaths = new Map<Expr, Set<string>>();
@@ -172,7 +184,7 @@ class Tracer<Found> {
     const { file, flow, sources, ends, visits } = this;
     this.add(start, undefined, frames);
     for (const [count, at] of visits.entries()) {
-      step();
+      countSteps();
       const { e, path } = at;
       if (count > this.limit || path.length > pathLimit) this.end('unknown', at);
       else if (this.hasTooManyPaths(at)) this.widen(at);
@@ -208,7 +220,7 @@ class Tracer<Found> {
     return [];
   }
 
-  private end(kind: End['kind'], at: Visit, port?: End['port'], isSupplied = false): readonly Part[] {
+  private end(kind: TraceEnd['kind'], at: Visit, port?: TraceEnd['port'], isSupplied = false): readonly Part[] {
     const end = { kind, at, port, isSupplied };
     const parts = kind === 'barrier' ? undefined : this.flow.beyond?.(this.file, end);
     if (!parts) this.ends.push(end);
@@ -216,18 +228,18 @@ class Tracer<Found> {
   }
 
   /** Continues with `parts`. If there are none and the whole value is traced, ends the trace at a literal. */
-  private made(at: Visit, parts: readonly Part[]): readonly Part[] {
+  private continueOrEndAtLiteral(at: Visit, parts: readonly Part[]): readonly Part[] {
     return at.path.length === 0 && parts.length === 0 ? this.end('literal', at) : parts;
   }
 
-  private computed(kind: End['kind'], at: Visit, port?: End['port']): readonly Part[] {
+  private followOperands(kind: TraceEnd['kind'], at: Visit, port?: TraceEnd['port']): readonly Part[] {
     const { file, flow } = this;
     // A call that stores a value does not return it.
     const isStored = at.e.kind === 'call' && at.e.name !== 'get_and_update' && storedBy(file, at.e).length > 0;
     const isComputed = (flow.isComputed || at.path[0] === everything) && !isStored;
     const operands = isComputed ? children(at.e).flatMap((e) => (e.kind === 'fn' ? returnedBy(file, e) : e)) : [];
     if (kind === 'call' || operands.length === 0) this.end(kind, at, port);
-    return each(operands, [everything]);
+    return withPath(operands, [everything]);
   }
 
   /** The default step: returns the parts that the visited part directly comes from. */
@@ -247,40 +259,43 @@ class Tracer<Found> {
         return this.ofVariable(at, e);
       case 'attribute': {
         const written = definitionsOf(file, e);
-        return written.length > 0 ? each(written, path) : this.end('unknown', at);
+        return written.length > 0 ? withPath(written, path) : this.end('unknown', at);
       }
       case 'field':
         return [[e.subject, [`.${e.name}`, ...path]]];
       case 'access':
-        return [[e.subject, [...underKey(e.key), ...path]]];
+        return [[e.subject, [...pathForKey(e.key), ...path]]];
       case 'tuple':
       case 'pair':
       case 'list':
       case 'map':
-        return this.made(at, partsOfConstructor(file, e, path));
+        return this.continueOrEndAtLiteral(at, partsOfConstructor(file, e, path));
       case 'string':
       case 'charlist':
       case 'sigil':
       case 'bitstring':
-        return path[0] === everything || this.flow.isComputed ? each(children(e), [everything]) : this.made(at, []);
+        return path[0] === everything || this.flow.isComputed ? withPath(children(e), [everything]) : this.continueOrEndAtLiteral(at, []);
       case 'for': {
         const start = e.options.filter(({ key }) => !isAtom(key, 'uniq')).map(({ value }) => value);
         const bodies = e.clauses.map(({ body }) => body);
-        return this.made(at, [...each([...start, ...bodies], path), ...(bodies.length > 0 ? [] : within(['item'], e.body, path))]);
+        return this.continueOrEndAtLiteral(at, [
+          ...withPath([...start, ...bodies], path),
+          ...(bodies.length > 0 ? [] : partWithin(['item'], e.body, path)),
+        ]);
       }
       case 'binary':
-        if (/^(?:\|\||or|\+\+)$/.test(e.operator)) return each([e.left, e.right], path);
-        if (/^(?:&&|and|--)$/.test(e.operator)) return each([e.operator === '--' ? e.left : e.right], path);
-        return this.computed('operator', at);
+        if (/^(?:\|\||or|\+\+)$/.test(e.operator)) return withPath([e.left, e.right], path);
+        if (/^(?:&&|and|--)$/.test(e.operator)) return withPath([e.operator === '--' ? e.left : e.right], path);
+        return this.followOperands('operator', at);
       case 'unary':
-        return e.operator === '^' ? [[e.operand, path]] : this.computed('operator', at);
+        return e.operator === '^' ? [[e.operand, path]] : this.followOperands('operator', at);
       case 'call':
         return this.ofCall(at, e);
       case 'apply': {
         const results = returnedBy(file, e.fun);
         return results.some(({ kind }) => kind === 'capture') || bindingOf(file, e.fun)?.source.from !== 'value'
-          ? this.computed('call', at)
-          : each(results, path);
+          ? this.followOperands('call', at)
+          : withPath(results, path);
       }
       case 'capture':
         return this.end('call', at, e.module ? [{ kind: 'result', module: e.module, name: e.name, arity: e.arity }, path] : undefined);
@@ -290,7 +305,7 @@ class Tracer<Found> {
         // Without `else`, a `with` returns the value that did not match.
         const unmatched = e.kind === 'with' && e.otherwise.length === 0 && /:error$/.test(path[0] ?? '') ? arrowValuesOf(e) : [];
         const ends = e.kind === 'block' ? e.body.slice(-1) : (branchEndsOf(e) ?? []);
-        return this.made(at, each([...ends, ...unmatched], path));
+        return this.continueOrEndAtLiteral(at, withPath([...ends, ...unmatched], path));
       }
     }
   }
@@ -306,7 +321,7 @@ class Tracer<Found> {
     const written = source.from === 'value' && partOf(source.expr, source.path);
     if (source.from === 'value') return [written ? [written, at.path] : [source.expr, path]];
     if (source.from === 'accumulator') {
-      return each([source.initial, ...(holder && 'clauses' in holder ? holder.clauses.map(({ body }) => body) : [])], path);
+      return withPath([source.initial, ...(holder && 'clauses' in holder ? holder.clauses.map(({ body }) => body) : [])], path);
     }
     const call = holder && parentOf(this.file, holder);
     const isUpdate = call?.kind === 'call' && call.name.startsWith('update');
@@ -321,20 +336,20 @@ class Tracer<Found> {
       const frame = { def: idOf(def), call: call.id, arity: call.args.length };
       const isNew = frames.length < (this.flow.frames ?? 3) && frames.every((other) => other.def !== frame.def);
       const bodies = clausesCalledBy(file, call).map(({ body }) => body);
-      return this.add(this.flow.inside?.(file, def, path) ?? each(bodies, path), at, isNew ? [...frames, frame] : frames);
+      return this.add(this.flow.inside?.(file, def, path) ?? withPath(bodies, path), at, isNew ? [...frames, frame] : frames);
     }
     const read = placeRead(file, call, path);
     if (read) return [...this.ofPlace(at, read.place, read.path), ...(read.fallback ?? [])];
     const parts = resultParts(file, call, path);
-    if (parts && (parts.length > 0 || !this.flow.isComputed || isMulti(call))) return this.made(at, parts);
+    if (parts && (parts.length > 0 || !this.flow.isComputed || isMulti(call))) return this.continueOrEndAtLiteral(at, parts);
     const { module, name, args } = call;
-    return this.computed('call', at, module ? [{ kind: 'result', module, name, arity: args.length }, path] : undefined);
+    return this.followOperands('call', at, module ? [{ kind: 'result', module, name, arity: args.length }, path] : undefined);
   }
 
   /** Continues at every write to the place in this file, discarding the call frames. */
-  private ofPlace(at: Visit, place: Place, path: Selectors): readonly Part[] {
+  private ofPlace(at: Visit, place: StoragePlace, path: Selectors): readonly Part[] {
     const { length } = writesTo(this.file, place);
-    const key = `${keyOf(place)} ${path.join()}`;
+    const key = `${placeKeyOf(place)} ${path.join()}`;
     if (this.seen.has(key)) return [];
     this.seen.add(key);
     if (length > this.writers * (place.kind === 'state' ? 5 : 1)) return this.end('unknown', at);
@@ -346,10 +361,10 @@ class Tracer<Found> {
   /** Returns the values passed to parameter `index` of a closure or capture, by the calls that receive or apply it. */
   private ofArgument(at: Visit, fun: Expr, index: number): readonly Part[] {
     const { file } = this;
-    const takers = answersOf(file, fun).flatMap((use) => parentOf(file, use) ?? []);
+    const takers = resultOccurrencesOf(file, fun).flatMap((use) => parentOf(file, use) ?? []);
     return takers.flatMap((taker) => {
       if (taker.kind === 'match' || taker.kind === 'block') return [];
-      if (taker.kind === 'apply') return each([taker.args[index]], at.path);
+      if (taker.kind === 'apply') return withPath([taker.args[index]], at.path);
       if (taker.kind !== 'call') return this.end('unknown', at);
       const read = placeRead(file, taker, at.path, index);
       return read ? this.ofPlace(at, read.place, read.path) : (argumentParts(taker, index, at.path) ?? this.end('unknown', at));
@@ -361,7 +376,7 @@ class Tracer<Found> {
     const { path, frames } = at;
     const module = def.module.name;
     const passedBy = (calls: readonly Call[]) =>
-      each(
+      withPath(
         calls.map(({ args }) => args[positionOf(def, index, args.length)] ?? defaultOf(def, index)),
         path,
       );
@@ -371,7 +386,7 @@ class Tracer<Found> {
       const position = positionOf(def, index, top.arity);
       const call = file.byId[top.call ?? -1];
       if (call?.kind === 'call') this.add(passedBy([call]), at, frames.slice(0, -1));
-      else if (position < 0) this.add(each([defaultOf(def, index)], path), at, []);
+      else if (position < 0) this.add(withPath([defaultOf(def, index)], path), at, []);
       else this.end('parameter', at, [{ kind: 'caller', index: position }, path]);
       const own = def.clauses.flatMap((clause) => callsTo(file, [`${module}.${def.name}`], clause));
       return passedBy(own.filter((each) => calledFunction(file, each) === def && functionClauseOf(file, each)?.def === def));
@@ -385,10 +400,10 @@ class Tracer<Found> {
     const captures = capturesOf(file, def).filter(({ arity }) => def.minArity <= arity && arity <= def.arity);
     const captured = captures.flatMap((capture) => {
       const position = positionOf(def, index, capture.arity);
-      return position < 0 ? each([defaultOf(def, index)], path) : this.ofArgument(at, capture, position);
+      return position < 0 ? withPath([defaultOf(def, index)], path) : this.ofArgument(at, capture, position);
     });
     if (def.kind === 'defp') return calls.length + captures.length > 0 ? [...passedBy(calls), ...captured] : this.end('parameter', at);
-    const passed = [...each([defaultOf(def, index)], path), ...captured];
+    const passed = [...withPath([defaultOf(def, index)], path), ...captured];
     const ports: Port[] = [];
     for (let arity = def.minArity; arity <= def.arity; arity++) {
       const position = positionOf(def, index, arity);
@@ -406,12 +421,12 @@ class Tracer<Found> {
 function partsOfConstructor(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
   const held = children(e);
   const parts = held.flatMap((child) => {
-    const key = child.kind === 'pair' ? underKey(child.key) : values;
-    const isByName = child.kind === 'pair' && key !== values && (e.kind === 'map' || path[0] !== 'item');
-    return isByName ? within(key, child.value, path) : within(placeIn(e, child) ?? [], child, path);
+    const key = child.kind === 'pair' ? pathForKey(child.key) : mapValuesPath;
+    const isByName = child.kind === 'pair' && key !== mapValuesPath && (e.kind === 'map' || path[0] !== 'item');
+    return isByName ? partWithin(key, child.value, path) : partWithin(childPathIn(e, child) ?? [], child, path);
   });
   if (e.kind !== 'map' || isWildcard(path) || !path[0]?.startsWith('.')) return parts;
-  if (e.pairs.some(({ key }) => underKey(key)[0] === path[0])) return parts.filter(([part]) => part !== e.base);
+  if (e.pairs.some(({ key }) => pathForKey(key)[0] === path[0])) return parts.filter(([part]) => part !== e.base);
   const initial = e.struct?.kind === 'alias' && !e.base ? findModule(file, e.struct.name)?.struct?.get(path[0].slice(1)) : undefined;
-  return [...parts, ...each([initial], path.slice(1))];
+  return [...parts, ...withPath([initial], path.slice(1))];
 }

@@ -3,9 +3,19 @@
 import { type FileFacts, findFunction, findModule } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, pairsOf } from '../../../elixir/ir';
 import { isMulti } from '../../../libraries/ecto';
-import { doesAny } from '../../../libraries/functions';
+import { hasAnyEffect } from '../../../libraries/functions';
 import { definitionOf, resultsOf, resultsOfFunction } from '../data-flow';
-import { accessPathOf, below, each, isWildcard, type Part, type Selectors, underKey, values, within } from './parts';
+import {
+  accessPathOf,
+  isWildcard,
+  mapValuesPath,
+  type Part,
+  partWithin,
+  pathForKey,
+  type Selectors,
+  stripPathPrefix,
+  withPath,
+} from './parts';
 
 /** Returns the result expressions of a callback argument, or the argument itself if it cannot be resolved. */
 export function returnedBy(file: FileFacts, given: Expr | undefined): readonly Expr[] {
@@ -17,14 +27,14 @@ export function returnedBy(file: FileFacts, given: Expr | undefined): readonly E
 }
 
 /** Matches functions whose result has all or some of the items of their first argument. */
-export const keepsItems =
+export const itemKeepingFunctions =
   /^(?:(?:Enum|Stream|Map|MapSet|List|Keyword)\.(?:filter|reject|delete|drop|take|take_while|drop_while|take_random|slice|sort|sort_by|shuffle|reverse|uniq|uniq_by|dedup|to_list|keydelete|from_struct|flatten|wrap|validate!)|Kernel\.(?:tl|tap|dbg)|:lists\.(?:u?sort|reverse)|Task\.await(?:_many)?)$/;
-export const picksItem = /^(?:Enum\.(?:find|at|fetch!|min|max|min_by|max_by|random)|List\.(?:first|last|keyfind)|Kernel\.hd)$/;
-const dropsItems =
+export const itemPickingFunctions = /^(?:Enum\.(?:find|at|fetch!|min|max|min_by|max_by|random)|List\.(?:first|last|keyfind)|Kernel\.hd)$/;
+const itemDroppingFunctions =
   /^(?:Enum\.(?:each|any\?|all\?|count|empty\?)|Map\.has_key\?|Kernel\.(?:map_size|length|is_nil|is_integer|is_map|is_map_key|is_list))$/;
 
 const setsField = (call: Call): boolean =>
-  /^(?:Map|Keyword)\.(?:put|put_new|replace!?)$/.test(calledName(call)) || doesAny(call, 'sets field');
+  /^(?:Map|Keyword)\.(?:put|put_new|replace!?)$/.test(calledName(call)) || hasAnyEffect(call, 'sets field');
 
 /** Where the part `path` of a call's result comes from; undefined for a function that is not known. */
 export function resultParts(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
@@ -32,28 +42,32 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
   const [first, second, third] = call.args;
   if (!first) return call.name === 'new' && (/^Map(?:Set)?\./.test(name) || isMulti(call)) ? [] : undefined;
   const same: Part = [first, path];
-  const fromFunction = (place: Selectors) => returnedBy(file, call.args.at(-1)).flatMap((e) => within(place, e, path));
-  const stored = (place: Selectors) => [below(place, path)].flatMap((rest) => (rest ? each([first], [...underKey(second), ...rest]) : []));
-  if (keepsItems.test(name)) return [same];
-  if (picksItem.test(name)) return [[first, ['item', ...path]]];
-  if (dropsItems.test(name)) return [];
+  const fromFunction = (place: Selectors) => returnedBy(file, call.args.at(-1)).flatMap((e) => partWithin(place, e, path));
+  const stored = (place: Selectors) =>
+    [stripPathPrefix(place, path)].flatMap((rest) => (rest ? withPath([first], [...pathForKey(second), ...rest]) : []));
+  if (itemKeepingFunctions.test(name)) return [same];
+  if (itemPickingFunctions.test(name)) return [[first, ['item', ...path]]];
+  if (itemDroppingFunctions.test(name)) return [];
   if (isMulti(call)) return changesOf(file, call, path);
-  if (doesAny(call, 'transaction')) {
+  if (hasAnyEffect(call, 'transaction')) {
     const result = call.name === 'transaction' || definitionOf(file, first).kind !== 'fn' ? ['1/2:ok'] : [];
-    return returnedBy(file, first).flatMap((e) => within(result, e, path));
+    return returnedBy(file, first).flatMap((e) => partWithin(result, e, path));
   }
   if (setsField(call) && call.module !== undefined && third) {
-    const place = underKey(second);
-    return [...(place !== values && place[0] === path[0] && call.name !== 'put_new' ? [] : [same]), ...within(place, third, path)];
+    const place = pathForKey(second);
+    return [
+      ...(place !== mapValuesPath && place[0] === path[0] && call.name !== 'put_new' ? [] : [same]),
+      ...partWithin(place, third, path),
+    ];
   }
   switch (name) {
     case 'Map.update':
     case 'Map.update!':
-      return [same, ...fromFunction(underKey(second)), ...within(underKey(second), call.args[3] && third, path)];
+      return [same, ...fromFunction(pathForKey(second)), ...partWithin(pathForKey(second), call.args[3] && third, path)];
     case 'Kernel.put_in':
     case 'Kernel.update_in': {
       const [root, way] = accessPathOf(call) ?? [];
-      return root && way && [[root, path], ...(call.name === 'put_in' ? within(way, call.args.at(-1), path) : fromFunction(way))];
+      return root && way && [[root, path], ...(call.name === 'put_in' ? partWithin(way, call.args.at(-1), path) : fromFunction(way))];
     }
     case 'Kernel.get_in': {
       const [root, way] = accessPathOf(call) ?? [];
@@ -61,17 +75,20 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
     }
     case 'Map.get':
     case 'Map.fetch!':
-      return [...stored([]), ...each([third], path)];
+      return [...stored([]), ...withPath([third], path)];
     case 'Map.get_lazy':
       return [...stored([]), ...fromFunction([])];
     case 'Map.fetch':
       return stored(['1/2:ok']);
     case 'Map.pop':
     case 'Map.pop!':
-      return [...stored(['0/2']), ...within(['0/2'], third, path), ...within(['1/2'], first, path)];
+      return [...stored(['0/2']), ...partWithin(['0/2'], third, path), ...partWithin(['1/2'], first, path)];
     case 'Map.keys':
     case 'Map.values':
-      return each([first], path.length === 0 ? [] : ['item', call.name === 'keys' ? '0/2' : '1/2', ...(below(['item'], path) ?? path)]);
+      return withPath(
+        [first],
+        path.length === 0 ? [] : ['item', call.name === 'keys' ? '0/2' : '1/2', ...(stripPathPrefix(['item'], path) ?? path)],
+      );
     case 'Enum.split_with':
     case 'Map.split_with':
       return [[first, isWildcard(path) ? path : path.slice(1)]];
@@ -84,13 +101,13 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
     case 'Task.Supervisor.async_stream':
     case 'Task.Supervisor.async_stream_nolink': {
       const fun = call.args.find(({ kind }) => kind === 'fn' || kind === 'capture');
-      return fun && returnedBy(file, fun).flatMap((e) => within(['item', '1/2:ok'], e, path));
+      return fun && returnedBy(file, fun).flatMap((e) => partWithin(['item', '1/2:ok'], e, path));
     }
     case 'MapSet.put':
     case 'List.insert_at':
-      return [same, ...within(['item'], call.args.at(-1), path)];
+      return [same, ...partWithin(['item'], call.args.at(-1), path)];
     case 'Enum.into':
-      return [...each([second], path), ...(third ? fromFunction(['item']) : [same])];
+      return [...withPath([second], path), ...(third ? fromFunction(['item']) : [same])];
     case 'Enum.flat_map':
     case 'Kernel.then':
     case 'Agent.get':
@@ -98,20 +115,20 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
       return fromFunction([]);
     case 'Enum.reduce':
     case 'List.foldl':
-      return third && [...each([second], path), ...fromFunction([])];
+      return third && [...withPath([second], path), ...fromFunction([])];
     case ':ets.foldl':
     case ':ets.foldr':
-      return each([second, ...returnedBy(file, first)], path);
+      return withPath([second, ...returnedBy(file, first)], path);
     case 'Kernel.struct':
     case 'Kernel.struct!':
     case 'Map.merge':
       if (third) return undefined;
-      return each(pairsOf(second).some(({ key }) => underKey(key)[0] === path[0] && path[0] !== 'item') ? [second] : call.args, path);
+      return withPath(pairsOf(second).some(({ key }) => pathForKey(key)[0] === path[0] && path[0] !== 'item') ? [second] : call.args, path);
     case 'Enum.concat':
-      return second ? each(call.args, path) : [[first, ['item', ...path]]];
+      return second ? withPath(call.args, path) : [[first, ['item', ...path]]];
     case 'Kernel.max':
     case 'Kernel.min':
-      return each(call.args, path);
+      return withPath(call.args, path);
     case 'Kernel.elem': {
       const index = second && definitionOf(file, second);
       return index?.kind === 'integer' ? [[first, [`${index.value}/`, ...path]]] : undefined;
@@ -124,16 +141,16 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
 /** Models an `Ecto.Multi` as its map of changes: each step's result under the step's name. */
 function changesOf(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
   const [multi, name, value] = call.args;
-  if (/^(?:merge|append|prepend)$/.test(call.name)) return each([multi, ...returnedBy(file, name)], path);
+  if (/^(?:merge|append|prepend)$/.test(call.name)) return withPath([multi, ...returnedBy(file, name)], path);
   if (path[0] === 'step') {
-    if (call.name === 'put') return each([value], path.slice(1));
-    return call.name === 'run' && call.args.length === 3 ? each(returnedBy(file, value), ['1/2:ok', ...path.slice(1)]) : undefined;
+    if (call.name === 'put') return withPath([value], path.slice(1));
+    return call.name === 'run' && call.args.length === 3 ? withPath(returnedBy(file, value), ['1/2:ok', ...path.slice(1)]) : undefined;
   }
-  const place = underKey(name && definitionOf(file, name));
-  const rest = below(place, path);
+  const place = pathForKey(name && definitionOf(file, name));
+  const rest = stripPathPrefix(place, path);
   return [
-    ...(rest && place !== values && !isWildcard(path) ? [] : each([multi], path)),
-    ...each([rest && call], ['step', ...(rest ?? [])]),
+    ...(rest && place !== mapValuesPath && !isWildcard(path) ? [] : withPath([multi], path)),
+    ...withPath([rest && call], ['step', ...(rest ?? [])]),
   ];
 }
 
@@ -147,7 +164,7 @@ export function argumentParts(call: Call, index: number, path: Selectors): reado
     const [root, way] = accessPathOf(call) ?? [];
     return root && way && [[root, [...way, ...path]]];
   }
-  if (/^(?:Map|Keyword)\.update/.test(calledName(call))) return [[first, [...underKey(second), ...path]]];
-  if (/^(?:fold[lr]|reduce)$/.test(call.name) && index === 1) return each([second], path);
+  if (/^(?:Map|Keyword)\.update/.test(calledName(call))) return [[first, [...pathForKey(second), ...path]]];
+  if (/^(?:fold[lr]|reduce)$/.test(call.name) && index === 1) return withPath([second], path);
   return index === 0 && /^(?:Enum|Stream|Map|Task)$/.test(call.module ?? '') ? [[first, ['item', ...path]]] : undefined;
 }

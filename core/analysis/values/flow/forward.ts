@@ -2,12 +2,12 @@
 
 import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, children, type Expr } from '../../../elixir/ir';
-import { step } from '../../../elixir/step-budget';
+import { countSteps } from '../../../elixir/step-budget';
 import { usesOfPattern } from '../bindings';
 import { calledFunction, capturesOf, localCallsOf } from '../data-flow';
 import { parametersAt } from './backward';
 import { argumentParts, resultParts, returnedBy } from './containers';
-import { below, each, overlap, type Part, placeIn, type Selectors, underKey, values } from './parts';
+import { childPathIn, mapValuesPath, type Part, pathForKey, type Selectors, selectorsOverlap, stripPathPrefix, withPath } from './parts';
 
 /** An expression `e` that contains the traced value at `path`. For a closure, the selector `result` means its return value. */
 export interface Holder {
@@ -29,14 +29,14 @@ export interface Use extends Holder {
 }
 
 /** Configures a forward trace. */
-export interface Onward<Found> {
+export interface ForwardFlow<Found> {
   /** Whether to treat `by` as a use, although the value could be followed through it. */
   stopAt?(file: FileFacts, by: Expr, at: Holder): boolean;
   /** Classifies a use: returns data about a sink, or the parts to follow next. Undefined adds the use to `open`. */
   to(file: FileFacts, use: Use): Found | readonly Part[] | undefined;
 }
 
-export interface Uses<Found> {
+export interface ForwardTrace<Found> {
   readonly sinks: readonly { readonly found: Found; readonly at: Use }[];
   readonly open: readonly Use[];
   /** Whether the trace stopped at a limit, so there may be more uses. */
@@ -47,16 +47,18 @@ const holderLimit = 200;
 const pathLimit = 6;
 
 /** Every use of the variables of a pattern. */
-export const boundIn = (file: FileFacts, pattern: Expr): readonly Part[] =>
-  pattern.kind === 'variable' ? each(usesOfPattern(file, pattern), []) : children(pattern).flatMap((part) => boundIn(file, part));
+export const patternVariableUses = (file: FileFacts, pattern: Expr): readonly Part[] =>
+  pattern.kind === 'variable'
+    ? withPath(usesOfPattern(file, pattern), [])
+    : children(pattern).flatMap((part) => patternVariableUses(file, part));
 
 /** Traces the values in `start` to their uses. A start expression may also be the pattern of a parameter. */
 export function traceForward<Found>(
   file: FileFacts,
-  flow: Onward<Found>,
+  flow: ForwardFlow<Found>,
   start: readonly Part[],
   calls: Holder['calls'] = [],
-): Uses<Found> {
+): ForwardTrace<Found> {
   const [holders, seen]: [Holder[], Set<string>] = [[], new Set()];
   const [sinks, open]: [{ found: Found; at: Use }[], Use[]] = [[], []];
 
@@ -80,20 +82,20 @@ export function traceForward<Found>(
 
   function bind(pattern: Expr | undefined, path: Selectors | undefined, at: Holder): readonly Part[] {
     if (!pattern || !path) return [];
-    if (pattern.kind === 'variable') return each(usesOfPattern(file, pattern), path);
+    if (pattern.kind === 'variable') return withPath(usesOfPattern(file, pattern), path);
     if (pattern.kind === 'match') return children(pattern).flatMap((side) => bind(side, path, at));
     if (path.length === 0) return use('pattern', pattern, at);
     return children(pattern).flatMap((part) => {
-      const [inner, place] = heldBy(pattern, part);
-      return bind(inner, place && below(place, path), at);
+      const [inner, place] = childWithPath(pattern, part);
+      return bind(inner, place && stripPathPrefix(place, path), at);
     });
   }
 
   function returned(clause: Expr, at: Holder): readonly Part[] {
     const { path, calls } = at;
     const def = functionClauseOf(file, clause)?.def;
-    if (calls.length > 0) return add(each([calls.at(-1)], path), at, calls.slice(0, -1));
-    const own = def ? [...each(localCallsOf(file, def), path), ...each(capturesOf(file, def), ['result', ...path])] : [];
+    if (calls.length > 0) return add(withPath([calls.at(-1)], path), at, calls.slice(0, -1));
+    const own = def ? [...withPath(localCallsOf(file, def), path), ...withPath(capturesOf(file, def), ['result', ...path])] : [];
     return def?.kind === 'defp' && own.length > 0 ? own : [...own, ...use('returned', clause, at)];
   }
 
@@ -102,14 +104,14 @@ export function traceForward<Found>(
     const def = calledFunction(file, call);
     const position = call.args.indexOf(e);
     if (def && position >= 0) {
-      return add(each(parametersAt(def, position, call.args.length), path), at, calls.includes(call) ? calls : [...calls, call]);
+      return add(withPath(parametersAt(def, position, call.args.length), path), at, calls.includes(call) ? calls : [...calls, call]);
     }
     const isTakenApart = position <= 0 && path.length === 0;
     const results = isTakenApart ? undefined : resultsHolding(file, call, e, path);
     const fun = call.args.at(-1);
     const given = (position === 0 && fun !== e ? [0, 1] : []).flatMap((index) => {
       const [way] = argumentParts(call, index, [])?.filter(([from]) => from === e) ?? [];
-      const rest = way && below(way[1], path);
+      const rest = way && stripPathPrefix(way[1], path);
       const patterns = fun?.kind === 'fn' ? fun.clauses.map(({ patterns }) => patterns[index]) : [];
       return rest ? [patterns.flatMap((pattern) => bind(pattern, rest, at))] : [];
     });
@@ -137,7 +139,7 @@ export function traceForward<Found>(
         return by.value === e ? [...bind(by.pattern, path, at), ...same] : use('operand', by, at);
       case 'arrow':
         if (by.value !== e) return use('test', by, at);
-        return bind(by.pattern, parentOf(file, by)?.kind === 'for' && path.length > 0 ? below(['item'], path) : path, at);
+        return bind(by.pattern, parentOf(file, by)?.kind === 'for' && path.length > 0 ? stripPathPrefix(['item'], path) : path, at);
       case 'with':
         return by.steps.includes(e) ? [] : same;
       case 'for':
@@ -154,13 +156,13 @@ export function traceForward<Found>(
       case 'pair':
       case 'list':
       case 'map': {
-        const [inner, place = []] = heldBy(by, e);
+        const [inner, place = []] = childWithPath(by, e);
         return [[by, [...place, ...(inner === e ? path : path.slice(1))]]];
       }
       case 'field':
       case 'access': {
         if (path.length === 0 || by.subject !== e) return use('operand', by, at);
-        const rest = below(by.kind === 'field' ? [`.${by.name}`] : underKey(by.key), path);
+        const rest = stripPathPrefix(by.kind === 'field' ? [`.${by.name}`] : pathForKey(by.key), path);
         return rest ? [[by, rest]] : [];
       }
       case 'binary':
@@ -176,7 +178,7 @@ export function traceForward<Found>(
 
   add(start, undefined, calls);
   for (const at of holders) {
-    step();
+    countSteps();
     if (holders.length > holderLimit || at.path.length > pathLimit) return { sinks, open, isCut: true };
     add(nextOf(at), at, at.calls);
   }
@@ -184,8 +186,10 @@ export function traceForward<Found>(
 }
 
 /** Returns a constructor's child and its path in the constructor. For `name: value`, returns the value and `.name`. */
-function heldBy(parent: Expr, child: Expr): readonly [Expr, Selectors | undefined] {
-  return child.kind === 'pair' && underKey(child.key) !== values ? [child.value, underKey(child.key)] : [child, placeIn(parent, child)];
+function childWithPath(parent: Expr, child: Expr): readonly [Expr, Selectors | undefined] {
+  return child.kind === 'pair' && pathForKey(child.key) !== mapValuesPath
+    ? [child.value, pathForKey(child.key)]
+    : [child, childPathIn(parent, child)];
 }
 
 /** Returns where the traced value ends up in a library call's result. The inverse of `resultParts`. */
@@ -193,8 +197,8 @@ function resultsHolding(file: FileFacts, call: Call, e: Expr, path: Selectors): 
   if (!resultParts(file, call, path)) return undefined;
   const [given, wanted] = path[0] === 'result' ? [returnedBy(file, e), path.slice(1)] : [[e], path];
   const isHeld = ([from, at]: Part) =>
-    given.includes(from) && at.length === wanted.length && at.every((selector, index) => overlap(selector, wanted[index] ?? ''));
-  const places = [[], ['item'], underKey(call.args[1]), ['0/2'], ['1/2:ok'], ['item', '1/2:ok']];
+    given.includes(from) && at.length === wanted.length && at.every((selector, index) => selectorsOverlap(selector, wanted[index] ?? ''));
+  const places = [[], ['item'], pathForKey(call.args[1]), ['0/2'], ['1/2:ok'], ['item', '1/2:ok']];
   const candidates = [0, 1, 2].flatMap((taken) => (taken > wanted.length ? [] : places.map((place) => [...place, ...wanted.slice(taken)])));
   const held = candidates.find((candidate) => resultParts(file, call, candidate)?.some(isHeld));
   return held ? [[call, held]] : path[0] === 'result' ? undefined : [];

@@ -22,19 +22,19 @@ export type Part = readonly [Expr, Selectors];
 /** The wildcard for a value and everything that it contains. */
 export const everything = '**';
 /** Like `everything`, but does not descend into named fields. */
-export const unnamed = '*';
-export const values: Selectors = ['item', '1/2'];
+export const everythingButFields = '*';
+export const mapValuesPath: Selectors = ['item', '1/2'];
 
-export const isWildcard = ([first]: Selectors): boolean => first === everything || first === unnamed;
+export const isWildcard = ([first]: Selectors): boolean => first === everything || first === everythingButFields;
 
 /** Pairs each expression with `path`, skipping undefined ones. */
-export const each = (exprs: readonly (Expr | undefined)[], path: Selectors): readonly Part[] =>
+export const withPath = (exprs: readonly (Expr | undefined)[], path: Selectors): readonly Part[] =>
   exprs.filter((e) => e !== undefined).map((e) => [e, path]);
 
 /** Returns the path to the value under a key: `.name` for a literal atom or string, otherwise any value of the map. */
-export function underKey(key: Expr | undefined): Selectors {
+export function pathForKey(key: Expr | undefined): Selectors {
   const name = key?.kind === 'atom' ? key.value : stringValue(key);
-  return name === undefined ? values : [`.${name}`];
+  return name === undefined ? mapValuesPath : [`.${name}`];
 }
 
 function positionIn(tuple: Expr & { kind: 'tuple' }, item: Expr): Selector {
@@ -43,30 +43,30 @@ function positionIn(tuple: Expr & { kind: 'tuple' }, item: Expr): Selector {
 }
 
 /** Whether two selectors may name the same part. */
-export function overlap(a: Selector, b: Selector): boolean {
+export function selectorsOverlap(a: Selector, b: Selector): boolean {
   if (a === b || !/^\d/.test(a)) return a === b;
   const other = b.split(/[/:]/);
   return a.split(/[/:]/).every((piece, at) => !piece || !other[at] || piece === other[at]);
 }
 
 /** Returns the rest of `path` after the prefix `place`, or undefined if the path leads elsewhere. */
-export function below(place: Selectors, path: Selectors): Selectors | undefined {
+export function stripPathPrefix(place: Selectors, path: Selectors): Selectors | undefined {
   for (const [at, selector] of place.entries()) {
     const wanted = path[at];
-    if (wanted === everything || (wanted === unnamed && !selector.startsWith('.'))) return [wanted];
-    if (wanted === undefined || !overlap(selector, wanted)) return undefined;
+    if (wanted === everything || (wanted === everythingButFields && !selector.startsWith('.'))) return [wanted];
+    if (wanted === undefined || !selectorsOverlap(selector, wanted)) return undefined;
   }
   return path.slice(place.length);
 }
 
 /** Given a container that holds `e` at `place`, translates a path in the container to a part of `e`. Empty if it leads elsewhere. */
-export function within(place: Selectors, e: Expr | undefined, path: Selectors): readonly Part[] {
-  const rest = e && below(place, path);
+export function partWithin(place: Selectors, e: Expr | undefined, path: Selectors): readonly Part[] {
+  const rest = e && stripPathPrefix(place, path);
   return e && rest ? [[e, rest]] : [];
 }
 
 /** Where a tuple, a list, a map or a pair holds one of its children; undefined for any other parent. */
-export function placeIn(parent: Expr, child: Expr): Selectors | undefined {
+export function childPathIn(parent: Expr, child: Expr): Selectors | undefined {
   if (parent.kind === 'tuple') return [positionIn(parent, child)];
   if (parent.kind === 'pair') return [parent.key === child ? '0/2' : '1/2'];
   if (parent.kind === 'list') return parent.tail === child ? [] : ['item'];
@@ -79,9 +79,9 @@ export function patternAround(file: FileFacts, variable: Expr): Part {
   let [pattern, path]: Part = [variable, []];
   for (let parent = parentOf(file, pattern); parent && !/^(?:clause|arrow)$/.test(parent.kind); parent = parentOf(file, pattern)) {
     if (parent.kind === 'match' && !isInPattern(file, parent)) break;
-    const isNamed = pattern.kind === 'pair' && underKey(pattern.key) !== values;
-    if (pattern.kind === 'pair' && isNamed) path = [...underKey(pattern.key), ...path.slice(1)];
-    else path = [...(placeIn(parent, pattern) ?? []), ...path];
+    const isNamed = pattern.kind === 'pair' && pathForKey(pattern.key) !== mapValuesPath;
+    if (pattern.kind === 'pair' && isNamed) path = [...pathForKey(pattern.key), ...path.slice(1)];
+    else path = [...(childPathIn(parent, pattern) ?? []), ...path];
     pattern = parent;
   }
   return [pattern, path];
@@ -98,11 +98,11 @@ function isInPattern(file: FileFacts, e: Expr): boolean {
 export function accessPathOf({ args, name }: Call): Part | undefined {
   const [target, keys] = args;
   if (args.length === (name === 'get_in' ? 2 : 3))
-    return target && keys?.kind === 'list' ? [target, keys.items.flatMap(underKey)] : undefined;
+    return target && keys?.kind === 'list' ? [target, keys.items.flatMap(pathForKey)] : undefined;
   const path: Selector[] = [];
   let root = target;
   for (; root?.kind === 'field' || root?.kind === 'access'; root = root.subject) {
-    path.unshift(...(root.kind === 'field' ? [`.${root.name}`] : underKey(root.key)));
+    path.unshift(...(root.kind === 'field' ? [`.${root.name}`] : pathForKey(root.key)));
   }
   return root && [root, path];
 }

@@ -4,9 +4,9 @@ import { addToGroup, callsTo, type FileFacts, findModule, groupBy, type ModuleDe
 import { atomOrTagOf, type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
 import { definitionOf } from '../data-flow';
 import { returnedBy } from './containers';
-import { each, type Part, type Selectors } from './parts';
+import { type Part, type Selectors, withPath } from './parts';
 
-export interface Place {
+export interface StoragePlace {
   readonly kind: 'state' | 'agent' | 'table' | 'term' | 'init' | 'message' | 'reply';
   /** The owning module; empty for a named table or a persistent term. */
   readonly module: string;
@@ -16,18 +16,18 @@ export interface Place {
 
 /** A write that stores the part of `value` at path `from` into `place`, at path `way`. */
 export interface Write {
-  readonly place: Place;
+  readonly place: StoragePlace;
   readonly way: Selectors;
   readonly value: Expr;
   readonly from: Selectors;
 }
 
-export const keyOf = ({ kind, module, name }: Place): string => `${kind} ${module} ${name}`;
+export const placeKeyOf = ({ kind, module, name }: StoragePlace): string => `${kind} ${module} ${name}`;
 
 /** The position of the new state in what a callback returns. */
-const states = ['1/:ok', '1/:noreply', '2/:reply', '1/:keep_state', '2/:next_state'];
+const newStateSelectors = ['1/:ok', '1/:noreply', '2/:reply', '1/:keep_state', '2/:next_state'];
 
-const storing = [
+const storingFunctions = [
   ...[':ets.insert', ':ets.insert_new', 'Process.put', ':persistent_term.put', 'Kernel.send', 'Process.send_after'],
   ...['start', 'start_link', 'update', 'cast', 'get_and_update'].map((name) => `Agent.${name}`),
   ...['start', 'start_link', 'cast', 'call'].map((name) => `GenServer.${name}`),
@@ -35,18 +35,18 @@ const storing = [
 ];
 
 const writesIn = onceFor((file: FileFacts): ReadonlyMap<string, readonly Write[]> => {
-  const writes = [...callsTo(file, storing).flatMap((call) => storedBy(file, call)), ...file.modules.flatMap(returnedIn)];
-  return groupBy(writes, ({ place }) => keyOf(place));
+  const writes = [...callsTo(file, storingFunctions).flatMap((call) => storedBy(file, call)), ...file.modules.flatMap(callbackWritesIn)];
+  return groupBy(writes, ({ place }) => placeKeyOf(place));
 });
 
-export const writesTo = (file: FileFacts, place: Place): readonly Write[] => writesIn(file).get(keyOf(place)) ?? [];
+export const writesTo = (file: FileFacts, place: StoragePlace): readonly Write[] => writesIn(file).get(placeKeyOf(place)) ?? [];
 
 /** The states and replies that the callbacks of a module return. */
-function returnedIn({ name: module, functions }: ModuleDef): readonly Write[] {
+function callbackWritesIn({ name: module, functions }: ModuleDef): readonly Write[] {
   return functions
     .flatMap((def) => (def.callback === undefined ? [] : def.clauses))
     .flatMap(({ def, clause: { body: value, patterns } }) => [
-      ...states.map((at): Write => ({ place: { kind: 'state', module, name: '' }, way: [], value, from: [at] })),
+      ...newStateSelectors.map((at): Write => ({ place: { kind: 'state', module, name: '' }, way: [], value, from: [at] })),
       ...(def.name === 'handle_call' ? ['1/:reply', '2/4:stop'] : []).map(
         (at): Write => ({ place: { kind: 'reply', module, name: tagIn(patterns[0]) }, way: [], value, from: [at] }),
       ),
@@ -61,13 +61,13 @@ export function tagIn(e: Expr | undefined): string {
 const ownModule = (file: FileFacts, e: Expr): string => moduleOf(file, e)?.name ?? '';
 
 /** Identifies an ETS table by name. All tables of a module whose names are not constants count as one. */
-export function tableOf(file: FileFacts, e: Expr): Place {
+export function tableOf(file: FileFacts, e: Expr): StoragePlace {
   const made = definitionOf(file, e);
   const name = made.kind === 'atom' ? made.value : made.kind === 'alias' ? made.name : '';
   return { kind: 'table', module: name ? '' : ownModule(file, e), name };
 }
 
-function termOf(file: FileFacts, { module }: Call, key: Expr): Place {
+function termOf(file: FileFacts, { module }: Call, key: Expr): StoragePlace {
   const name = definitionOf(file, key);
   return { kind: 'term', module: module === 'Process' ? ownModule(file, key) : '', name: tagOf(name) ?? textOf(file, name.range) };
 }
@@ -87,9 +87,9 @@ function serverOf(file: FileFacts, server: Expr): string {
 export function storedBy(file: FileFacts, call: Call): readonly Write[] {
   const [first, second] = call.args;
   if (!first) return [];
-  const all = (place: Place, written: readonly (Expr | undefined)[], way: Selectors = [], from: Selectors = []) =>
-    each(written, from).map(([value]) => ({ place, way, value, from }));
-  const agent = (): Place => ({ kind: 'agent', module: ownModule(file, call), name: '' });
+  const all = (place: StoragePlace, written: readonly (Expr | undefined)[], way: Selectors = [], from: Selectors = []) =>
+    withPath(written, from).map(([value]) => ({ place, way, value, from }));
+  const agent = (): StoragePlace => ({ kind: 'agent', module: ownModule(file, call), name: '' });
   const message = (module: string, handler: string) =>
     all({ kind: 'message', module, name: `${handler} ${tagIn(second && definitionOf(file, second))}` }, [second]);
   switch (calledName(call)) {
@@ -124,7 +124,7 @@ export function storedBy(file: FileFacts, call: Call): readonly Write[] {
 }
 
 export interface Read {
-  readonly place: Place;
+  readonly place: StoragePlace;
   readonly path: Selectors;
   readonly fallback?: readonly Part[];
 }
@@ -140,13 +140,13 @@ export function placeRead(file: FileFacts, call: Call, path: Selectors, argument
   }
   if (/^:ets\.(?:lookup|tab2list|match_object|take)$/.test(name)) return { place: tableOf(file, first), path };
   if (name === ':ets.lookup_element' && third?.kind === 'integer') {
-    return { place: tableOf(file, first), path: ['item', `${third.value - 1}/`, ...path], fallback: each([call.args[3]], path) };
+    return { place: tableOf(file, first), path: ['item', `${third.value - 1}/`, ...path], fallback: withPath([call.args[3]], path) };
   }
   if (name === 'GenServer.call' && second) {
     return { place: { kind: 'reply', module: serverOf(file, first), name: tagIn(definitionOf(file, second)) }, path };
   }
   if (!/^(?:Process|:persistent_term)\.get$/.test(name)) return undefined;
-  return { place: termOf(file, call, first), path, fallback: each([second], path) };
+  return { place: termOf(file, call, first), path, fallback: withPath([second], path) };
 }
 
 /** The `argument` of each `{Module, argument}`, by module: a supervisor passes it to `start_link/1`. */

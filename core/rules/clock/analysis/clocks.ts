@@ -5,45 +5,45 @@ import type { Clock } from '../../../analysis/values/known-functions';
 import { allOrigins, type Origin, originsOf } from '../../../analysis/values/origins';
 import { collect, type FileFacts, onceFor } from '../../../elixir/facts';
 import { type Binary, type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
-import { doesAny, modulesThat } from '../../../libraries/functions';
+import { hasAnyEffect, modulesWithEffect } from '../../../libraries/functions';
 
 /** Two times that are subtracted or compared: `left - right`, `DateTime.diff(left, right)`, `left < right`, `DateTime.after?(left, right)`. */
-export interface Operation {
+export interface TimeOperation {
   readonly expr: Expr;
   readonly left: Expr;
   readonly right: Expr;
   readonly isDifference: boolean;
 }
 
-const dates = modulesThat('shifts time').join('|');
-const comparisonCalls = new RegExp(String.raw`^(?:${dates})\.(?:compare|after\?|before\?)$`);
-const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
+const dateModuleAlternatives = modulesWithEffect('shifts time').join('|');
+const comparisonCalls = new RegExp(String.raw`^(?:${dateModuleAlternatives})\.(?:compare|after\?|before\?)$`);
+const orderingOperators: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
 
 /** Text prefilter: a file that subtracts times matches both patterns. Only numeric times can be subtracted without `diff`. */
-export const differenceText = [/diff\b|-\s|\)-|now-/, /diff\b|_time\b|to_unix|:(?:os|erlang|calendar)\./];
+export const timeDifferencePatterns = [/diff\b|-\s|\)-|now-/, /diff\b|_time\b|to_unix|:(?:os|erlang|calendar)\./];
 
-export const differencesIn = onceFor((file: FileFacts): readonly Operation[] =>
-  collect(file.exprs, (expr): readonly Operation[] => {
+export const differencesIn = onceFor((file: FileFacts): readonly TimeOperation[] =>
+  collect(file.exprs, (expr): readonly TimeOperation[] => {
     if (expr.kind === 'binary' && expr.operator === '-')
       return addends(expr.left).map((left) => ({ expr, left, right: expr.right, isDifference: true }));
-    return expr.kind === 'call' && doesAny(expr, 'subtracts time') ? operandsOf(expr) : [];
+    return expr.kind === 'call' && hasAnyEffect(expr, 'subtracts time') ? operandsOf(expr) : [];
   }),
 );
 
-function operandsOf(expr: Binary | Call): readonly Operation[] {
+function operandsOf(expr: Binary | Call): readonly TimeOperation[] {
   const [left, right] = expr.kind === 'call' ? expr.args : [expr.left, expr.right];
   return left && right ? [{ expr, left, right, isDifference: !isComparison(expr) }] : [];
 }
 
 const isComparison = (e: Expr): e is Binary | Call =>
-  e.kind === 'binary' ? comparisons.has(e.operator) : comparisonCalls.test(calledName(e));
+  e.kind === 'binary' ? orderingOperators.has(e.operator) : comparisonCalls.test(calledName(e));
 
 /** Splits a sum into its terms, so that `total + now - started` counts as a difference of `now` and `started`. */
 function addends(e: Expr): readonly Expr[] {
   return e.kind === 'binary' && e.operator === '+' ? [...addends(e.left), ...addends(e.right)] : [e];
 }
 
-export const comparisonsIn = (file: FileFacts, within?: Expr): readonly Operation[] =>
+export const comparisonsIn = (file: FileFacts, within?: Expr): readonly TimeOperation[] =>
   (within ? [...descendants(within)] : file.exprs).filter(isComparison).flatMap(operandsOf);
 
 /** Whether the value is always an unmodified reading of `clock`. With `shifted`: always a reading plus or minus a duration. */
@@ -61,7 +61,7 @@ export function readingOf(file: FileFacts, e: Expr): Call | undefined {
 }
 
 /** Whether the operands are two different wall-clock readings. */
-export function isWallElapsed(file: FileFacts, { left, right }: Operation): boolean {
+export function isWallElapsed(file: FileFacts, { left, right }: TimeOperation): boolean {
   if (sameValue(file, left, right)) return false;
   return (isReading(file, left, 'wall') && isPassedReading(file, right)) || (isReading(file, right, 'wall') && isPassedReading(file, left));
 }

@@ -21,40 +21,40 @@ import {
   onceFor,
 } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, tagOf, tupleItems } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
+import { hasAnyEffect } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
-import { isAmong, isStandard, readingsIn, type Trace } from './time-flow';
+import { hasReadingIn, isStandardLibraryCall, readingsIn, type Trace } from './time-flow';
 
 /** Matches modules that only print a value or compute with it, and never store it. */
-const keepingNothing =
+const nonStoringModules =
   /^(?:Logger|IO|:logger|:io|:telemetry|(?:Naive)?DateTime|Date|Time|Calendar|:calendar|Integer|Float|String|:lists|:maps)$/;
 
-function passedOutBy(file: FileFacts, e: Expr): readonly Expr[] {
+function escapingArgumentsOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (e.kind === 'apply') return e.args;
   if (e.kind !== 'call' || storedBy(file, e).length > 0) return [];
-  if (isStandard(e)) return /^(?:apply|send)$/.test(e.name) ? e.args : [];
+  if (isStandardLibraryCall(e)) return /^(?:apply|send)$/.test(e.name) ? e.args : [];
   const def = calledFunction(file, e);
-  const stays = def ? def.kind !== 'defdelegate' : keepingNothing.test(e.module ?? '') || (e.local && e.name === 'assign');
-  return stays || doesAny(e, 'sets field', 'shifts time', 'subtracts time') ? [] : e.args;
+  const stays = def ? def.kind !== 'defdelegate' : nonStoringModules.test(e.module ?? '') || (e.local && e.name === 'assign');
+  return stays || hasAnyEffect(e, 'sets field', 'shifts time', 'subtracts time') ? [] : e.args;
 }
 
 /** The readings that are sent, persisted, or passed to another module or to a dynamic call. */
-export const passedOutReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
+export const escapingReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
   const patterns = patternIds(file);
-  const passed = collect(file.exprs, (e) => (patterns.has(e.id) ? [] : passedOutBy(file, e)));
+  const passed = collect(file.exprs, (e) => (patterns.has(e.id) ? [] : escapingArgumentsOf(file, e)));
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...passed]);
 });
 
 const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
   const written = collect(file.exprs, (e) =>
-    e.kind === 'call' && nounOfWrite(e.name.replace(/!$/, '')) !== undefined ? passedOutBy(file, e) : [],
+    e.kind === 'call' && nounOfWrite(e.name.replace(/!$/, '')) !== undefined ? escapingArgumentsOf(file, e) : [],
   );
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...written]);
 });
 
 /** Whether the time is sent to another node or written to a store, where monotonic time would be meaningless. */
-export const isShared = (file: FileFacts, trace: Trace): boolean => isAmong(trace, sharedReadings(file));
+export const isSentOrStored = (file: FileFacts, trace: Trace): boolean => hasReadingIn(trace, sharedReadings(file));
 
 /** Returns the clock readings in a clause's result. For a callback, only the reply counts. */
 export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file: FileFacts): ReadonlySet<Call> => {
@@ -98,11 +98,11 @@ function isUsedByOthers(file: FileFacts, { def, clause }: FunctionClause, projec
 }
 
 /** Whether the time that is checked at `at` is passed out of its module, or returned to another module of the project. */
-export function escapes(file: FileFacts, at: Expr, trace: Trace, project: ProjectFacts | undefined): boolean {
+export function escapesModule(file: FileFacts, at: Expr, trace: Trace, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, at);
   if (!module || trace.readings.size === 0) return false;
-  if (isAmong(trace, passedOutReadings(file))) return true;
+  if (hasReadingIn(trace, escapingReadings(file))) return true;
   return gettersOf(module, file).some(
-    (getter) => isAmong(trace, readingsReturnedBy(getter, file)) && isUsedByOthers(file, getter, project),
+    (getter) => hasReadingIn(trace, readingsReturnedBy(getter, file)) && isUsedByOthers(file, getter, project),
   );
 }

@@ -3,22 +3,24 @@
 import { bindingOf } from '../../../analysis/values/bindings';
 import { branchesOf, reachedFrom } from '../../../analysis/values/data-flow';
 import { isLogging } from '../../../analysis/values/logging';
-import { hasWord, namesLease, wordsIn } from '../../../analysis/values/name-words';
+import { hasWord, isLeaseName, wordsIn } from '../../../analysis/values/name-words';
 import { originsOf } from '../../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr, stringValue, tagOf } from '../../../elixir/ir';
 import { isReading } from './clocks';
 import { purposeOf } from './purposes';
 import type { TimeCheck } from './time-checks';
-import { isRecorded } from './time-flow';
+import { isOwnWallReading } from './time-flow';
 
 /** Matches words for credentials and accounts, whose expiry an external party sets in wall-clock time. */
-const outside = /^(?:jwks|tokens?|sessions?|users?)$/;
+const externalExpiryWords = /^(?:jwks|tokens?|sessions?|users?)$/;
 
 /** Whether the value is named after something whose expiry is decided elsewhere. */
-export function outsideWords(file: FileFacts, e: Expr): boolean {
+export function hasExternalExpiryName(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e);
-  return [...namesOf(file, e), clause?.def.name ?? '', moduleOf(file, e)?.name ?? ''].some((name) => hasWord(name, outside));
+  return [...accessNamesOf(file, e), clause?.def.name ?? '', moduleOf(file, e)?.name ?? ''].some((name) =>
+    hasWord(name, externalExpiryWords),
+  );
 }
 
 /**
@@ -30,38 +32,39 @@ const credentialWords = /^(?:certs?|certificates?|x509|token|jwt|signed|signatur
 /** Whether the value, its function or its module is named after a credential. Token buckets are excluded. */
 export function isCredential(file: FileFacts, e: Expr): boolean {
   const module = moduleOf(file, e)?.name.split('.').at(-1) ?? '';
-  const words = [...namesOf(file, e), functionClauseOf(file, e)?.def.name ?? '', module].flatMap(wordsIn);
+  const words = [...accessNamesOf(file, e), functionClauseOf(file, e)?.def.name ?? '', module].flatMap(wordsIn);
   return words.some((word) => credentialWords.test(word)) && !words.some((word) => /^(?:bucket|refill(?:ed)?)$/.test(word));
 }
 
 /** Whether the value, its function or the last part of its module is named after a lease, a lock or leadership. */
-function leaseWordsAround(file: FileFacts, at: Expr, e: Expr): boolean {
+function hasLeaseName(file: FileFacts, at: Expr, e: Expr): boolean {
   const { def, clause } = functionClauseOf(file, at) ?? {};
   const module = (moduleOf(file, at)?.name.split('.').at(-1) ?? '').replace(/Lock(?:s|er)$/, 'Lock');
-  return [...namesOf(file, e), def?.name ?? '', tagOf(clause?.patterns[0]) ?? '', module].some(namesLease);
+  return [...accessNamesOf(file, e), def?.name ?? '', tagOf(clause?.patterns[0]) ?? '', module].some(isLeaseName);
 }
 
 /** Matches names for the time at which something expires or was granted. */
-const untilWords = /expir|until|deadline|renew|acquired|granted|obtained/;
+const expiryOrGrantWords = /expir|until|deadline|renew|acquired|granted|obtained/;
 const waitingWords = /^(?:acquire|a?wait|retry|try|poll)$/;
 
 /**
  * Whether the check affects behaviour. A comparison does unless its result is only displayed; a difference only if it reaches a comparison
  * or branch.
  */
-export const decides = (file: FileFacts, { expr, isDifference }: TimeCheck): boolean =>
+export const affectsBehaviour = (file: FileFacts, { expr, isDifference }: TimeCheck): boolean =>
   isDifference ? purposeOf(file, expr) === 'decides' : purposeOf(file, expr) !== 'shown';
 
 /** Whether the check decides if a lease, lock or leadership is still valid. Timeouts for acquiring one are excluded. */
 export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
   const { expr, time, trace } = check;
-  if (!leaseWordsAround(file, expr, time) || outsideWords(file, time)) return false;
-  const names = namesOf(file, time);
-  if (names.some((name) => /^(?:inserted|updated)_at$/.test(name)) && !isRecorded(trace)) return false;
-  if (names.some(namesLease)) return isRecorded(trace) || decides(file, check) || names.some((name) => untilWords.test(name));
-  if (!names.some((name) => untilWords.test(name)) && throttlesOutput(file, expr, names)) return false;
+  if (!hasLeaseName(file, expr, time) || hasExternalExpiryName(file, time)) return false;
+  const names = accessNamesOf(file, time);
+  if (names.some((name) => /^(?:inserted|updated)_at$/.test(name)) && !isOwnWallReading(trace)) return false;
+  if (names.some(isLeaseName))
+    return isOwnWallReading(trace) || affectsBehaviour(file, check) || names.some((name) => expiryOrGrantWords.test(name));
+  if (!names.some((name) => expiryOrGrantWords.test(name)) && throttlesOutput(file, expr, names)) return false;
   if (!trace.isStored && hasWord(functionClauseOf(file, expr)?.def.name ?? '', waitingWords)) return false;
-  return names.some((name) => untilWords.test(name)) || (isRecorded(trace) && decides(file, check));
+  return names.some((name) => expiryOrGrantWords.test(name)) || (isOwnWallReading(trace) && affectsBehaviour(file, check));
 }
 
 /** Whether the check only throttles logs or metrics: the time is named accordingly, or the `if` only logs and resets that time. */
@@ -81,14 +84,14 @@ function throttlesOutput(file: FileFacts, check: Expr, names: readonly string[])
  * Returns the names on the access path to a value: `lease` and `expiry` for `lease.expiry`. For a variable, includes the names in the
  * expression it was bound from.
  */
-export function namesOf(file: FileFacts, e: Expr): readonly string[] {
+export function accessNamesOf(file: FileFacts, e: Expr): readonly string[] {
   const names = new Set<string>();
-  reachedFrom([e], (at) => partsNamedIn(file, at, names));
+  reachedFrom([e], (at) => collectAccessNames(file, at, names));
   return [...names];
 }
 
 /** Adds the names that appear directly in `e` to `names`, and returns the expressions to visit next. */
-function partsNamedIn(file: FileFacts, e: Expr, names: Set<string>): readonly Expr[] {
+function collectAccessNames(file: FileFacts, e: Expr, names: Set<string>): readonly Expr[] {
   switch (e.kind) {
     case 'variable': {
       const source = bindingOf(file, e)?.source;

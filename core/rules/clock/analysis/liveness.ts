@@ -7,7 +7,7 @@ import { branchesAround, branchesOf, usingClausesOf } from '../../../analysis/va
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr } from '../../../elixir/ir';
-import { decides, namesOf } from './lease-words';
+import { accessNamesOf, affectsBehaviour } from './lease-words';
 import type { TimeCheck } from './time-checks';
 
 const livenessWords =
@@ -17,7 +17,7 @@ const expiryWords =
   /^(?:remove|delete|drop|reject|filter|evict|prune|purge|detach|stop|exit|kill|close|terminate|shutdown|(?:dis|re)connect|failover|election|down|up|dead|alive|offline|unreachable|unhealthy|failed|suspect(?:ed|s)?)$/;
 
 /** Returns the clause's function name and the tag of the message it handles. */
-function headOf(own: FunctionClause | undefined): readonly string[] {
+function clauseNamesOf(own: FunctionClause | undefined): readonly string[] {
   return [own?.def.name ?? '', atomOrTagOf(own?.clause.patterns[0]) ?? ''];
 }
 
@@ -25,7 +25,7 @@ const anyHasWord = (names: readonly string[], word: RegExp): boolean => names.so
 
 /** Whether the code, its function or its module is named after a failure detector. */
 export function namesHeartbeat(file: FileFacts, e: Expr): boolean {
-  const names = [...wordsOf(e), ...headOf(functionClauseOf(file, e)), moduleOf(file, e)?.name ?? ''];
+  const names = [...wordsOf(e), ...clauseNamesOf(functionClauseOf(file, e)), moduleOf(file, e)?.name ?? ''];
   return anyHasWord(
     names.filter((name) => name !== 'node'),
     livenessWords,
@@ -36,21 +36,21 @@ export function namesHeartbeat(file: FileFacts, e: Expr): boolean {
 export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
   const { expr, time, trace } = check;
   const own = functionClauseOf(file, expr);
-  if (!own || !decides(file, check)) return false;
-  const refreshing = [...trace.readings].filter((reading) => refreshes(file, reading, own));
-  const heads = [expr, ...refreshing].flatMap((e) => headOf(functionClauseOf(file, e)));
-  const names = [...namesOf(file, time), ...trace.fields.keys(), ...heads, moduleOf(file, expr)?.name.split('.').at(-1) ?? ''];
+  if (!own || !affectsBehaviour(file, check)) return false;
+  const refreshing = [...trace.readings].filter((reading) => refreshesOnEvent(file, reading, own));
+  const heads = [expr, ...refreshing].flatMap((e) => clauseNamesOf(functionClauseOf(file, e)));
+  const names = [...accessNamesOf(file, time), ...trace.fields.keys(), ...heads, moduleOf(file, expr)?.name.split('.').at(-1) ?? ''];
   const disconnects = callsTo(file, ['Node.disconnect', ':erlang.disconnect_node'], own).length > 0;
   if (!disconnects && !anyHasWord(names, livenessWords)) return false;
   const isRefreshed = !anyHasWord([...trace.fields.keys()], startWords) && refreshing.length > 0;
-  return isRefreshed && anyHasWord(consequencesOf(file, expr, own), expiryWords);
+  return isRefreshed && anyHasWord(consequenceWordsOf(file, expr, own), expiryWords);
 }
 
 /**
  * Whether the reading refreshes the timestamp on an event. Excludes start-up code, and the checking clause or its caller resetting a
  * throttle.
  */
-function refreshes(file: FileFacts, reading: Call, checking: FunctionClause): boolean {
+function refreshesOnEvent(file: FileFacts, reading: Call, checking: FunctionClause): boolean {
   if ([...branchesAround(file, reading)][0]?.branch.kind === 'receive') return true;
   const own = functionClauseOf(file, reading);
   return (
@@ -62,10 +62,10 @@ function refreshes(file: FileFacts, reading: Call, checking: FunctionClause): bo
  * Returns names that hint at the effect of the check: those in the branches of its `if`, or, if it is not an `if` condition, those in its
  * clause and the callers.
  */
-function consequencesOf(file: FileFacts, expr: Expr, own: FunctionClause): readonly string[] {
+function consequenceWordsOf(file: FileFacts, expr: Expr, own: FunctionClause): readonly string[] {
   const around = [expr, ...ancestorsOf(file, expr)];
   const branch = around.find((e) => e.kind === 'if' && around.includes(e.condition));
   const callers = usingClausesOf(file, own.def);
 
-  return [...headOf(own), ...wordsOf(...(branch ? branchesOf(branch) : [own, ...callers].map(({ clause }) => clause.body)))];
+  return [...clauseNamesOf(own), ...wordsOf(...(branch ? branchesOf(branch) : [own, ...callers].map(({ clause }) => clause.body)))];
 }

@@ -1,16 +1,16 @@
 /** Checks of a wall-clock time that the module itself recorded and that stays on its node. */
 
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
-import type { Related } from '../../../lint/rule';
+import type { RelatedPlace } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { differencesIn, isReading, isWallElapsed } from './clocks';
-import { escapes, isShared, readingsReturnedBy } from './escapes';
+import { escapesModule, isSentOrStored, readingsReturnedBy } from './escapes';
 import { decidesLease, isCredential } from './lease-words';
 import { decidesLiveness } from './liveness';
-import { livesInThisRun } from './persisted-fields';
+import { isInMemoryOnly } from './persisted-fields';
 import { purposeOf } from './purposes';
 import { type TimeCheck, timeChecksIn } from './time-checks';
-import { isAmong, isRecorded, readingsIn, traceOf } from './time-flow';
+import { hasReadingIn, isOwnWallReading, readingsIn, traceOf } from './time-flow';
 
 export interface LocalCheck extends TimeCheck {
   readonly isLiveness: boolean;
@@ -27,14 +27,14 @@ export interface LocalCheck extends TimeCheck {
 export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined): readonly LocalCheck[] {
   const elapsed = new Set<unknown>(differencesIn(file).flatMap((difference) => (isWallElapsed(file, difference) ? difference.expr : [])));
   const checks = timeChecksIn(file).flatMap((found): readonly LocalCheck[] => {
-    if (!isRecorded(found.trace) || elapsed.has(found.expr) || decidesLease(file, found)) return [];
-    const check = escapes(file, found.expr, found.trace, project) ? ofOwnRecord(file, found) : found;
+    if (!isOwnWallReading(found.trace) || elapsed.has(found.expr) || decidesLease(file, found)) return [];
+    const check = escapesModule(file, found.expr, found.trace, project) ? narrowToCheckedRecord(file, found) : found;
     const { expr, time, trace } = check;
     const module = moduleOf(file, expr);
-    if (isShared(file, trace) || (module && isHybridClock(module, file)) || isHistoryQuery(file, check)) return [];
+    if (isSentOrStored(file, trace) || (module && isHybridClock(module, file)) || isHistoryQuery(file, check)) return [];
     if (!trace.isStored && ((trace.shifts.size === 0 && check.isDifference) || hasOneReading(file, check))) return [];
-    if (![...trace.fields.keys()].every((name) => livesInThisRun(file, time, name, project))) return [];
-    const isEscaping = escapes(file, expr, trace, project);
+    if (![...trace.fields.keys()].every((name) => isInMemoryOnly(file, time, name, project))) return [];
+    const isEscaping = escapesModule(file, expr, trace, project);
     const mayBeDate = isCredential(file, time);
     return [{ ...check, isEscaping, mayBeDate, isLiveness: !isEscaping && !mayBeDate && decidesLiveness(file, check) }];
   });
@@ -47,7 +47,7 @@ export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined
  * Narrows the trace to the readings that the checked record holds. The tracer matches fields by name, so it also picks up the `timestamp`
  * of unrelated records.
  */
-function ofOwnRecord(file: FileFacts, check: TimeCheck): TimeCheck {
+function narrowToCheckedRecord(file: FileFacts, check: TimeCheck): TimeCheck {
   const { time, trace } = check;
   if (time.kind !== 'field' || traceOf(file, time.subject).isExternal) return check;
   const readings = new Set([...readingsIn(file, [time.subject])].filter((reading) => trace.readings.has(reading)));
@@ -67,7 +67,7 @@ function isHistoryQuery(file: FileFacts, { expr, trace }: TimeCheck): boolean {
       (e) => e.kind === 'for' || (e.kind === 'call' && /^(?:filter|reject|(?:take|drop)_while)$/.test(e.name)),
     );
   if (own?.def.kind !== 'def' || !selects || trace.shifts.size > 0) return false;
-  return isAmong(trace, readingsReturnedBy(own, file));
+  return hasReadingIn(trace, readingsReturnedBy(own, file));
 }
 
 /**
@@ -80,7 +80,7 @@ const isHybridClock = onceFor((module: ModuleDef, file: FileFacts): boolean =>
   ),
 );
 
-export const recordedAt = ({ trace }: TimeCheck): readonly Related[] =>
+export const recordingLocations = ({ trace }: TimeCheck): readonly RelatedPlace[] =>
   [...trace.readings]
     .sort((a, b) => a.range.start - b.range.start)
     .slice(0, 3)

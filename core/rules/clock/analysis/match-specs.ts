@@ -2,10 +2,10 @@
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { partsAt } from '../../../analysis/values/flow/backward';
-import { everything, type Part, type Selectors, unnamed } from '../../../analysis/values/flow/parts';
+import { everything, everythingButFields, type Part, type Selectors } from '../../../analysis/values/flow/parts';
 import { tableOf } from '../../../analysis/values/flow/places';
 import { ancestorsOf, type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
-import { type Atom, type Call, descendants, type Expr, hasPart, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
+import { type Atom, type Call, containsKind, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
 
 /** Returns the values at `path` in everything the file inserts into the table of this `:ets` call. */
 export const rowsOf = (file: FileFacts, { args: [table] }: Call, path: Selectors): readonly Part[] =>
@@ -39,7 +39,7 @@ export function selectedBy(file: FileFacts, call: Call): readonly Part[] {
 export function untracedColumnsOf(file: FileFacts, call: Call): readonly Part[] {
   const spec = call.args[1] && definitionOf(file, call.args[1]);
   const rows = (depth: string) => rowsOf(file, call, [depth]);
-  if (spec?.kind !== 'list') return rows(spec?.kind === 'tuple' && !hasPart(spec, 'map') ? unnamed : everything);
+  if (spec?.kind !== 'list') return rows(spec?.kind === 'tuple' && !containsKind(spec, 'map') ? everythingButFields : everything);
   return spec.items.flatMap((clause) => {
     const [head, guards, body] = tupleItems(clause, 3);
     if (head?.kind !== 'tuple' || guards?.kind !== 'list' || !body || guards.items.some(({ kind }) => kind !== 'tuple'))
@@ -51,7 +51,7 @@ export function untracedColumnsOf(file: FileFacts, call: Call): readonly Part[] 
         if (!column) return rows(e.value === '$_' ? depth : everything);
         return isOrderingGuard(parentOf(file, e)) ? [] : column;
       });
-    return [...columnsIn(guards, everything), ...columnsIn(body, unnamed)];
+    return [...columnsIn(guards, everything), ...columnsIn(body, everythingButFields)];
   });
 }
 

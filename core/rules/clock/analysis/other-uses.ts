@@ -5,8 +5,8 @@ import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-wri
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { calledFunction } from '../../../analysis/values/data-flow';
 import { resultParts, returnedBy } from '../../../analysis/values/flow/containers';
-import { each, everything, type Part, unnamed } from '../../../analysis/values/flow/parts';
-import { type Place, placeRead, storedBy } from '../../../analysis/values/flow/places';
+import { everything, everythingButFields, type Part, withPath } from '../../../analysis/values/flow/parts';
+import { placeRead, type StoragePlace, storedBy } from '../../../analysis/values/flow/places';
 import {
   callsIn,
   collect,
@@ -22,24 +22,24 @@ import {
   parentOf,
 } from '../../../elixir/facts';
 import { type Call, children, type Expr, isAtom, tagOf } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
+import { hasAnyEffect } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { passedOutReadings, returnedReadings } from './escapes';
+import { escapingReadings, returnedReadings } from './escapes';
 import { rowsOf, untracedColumnsOf } from './match-specs';
 import { operationsIn, timeChecksIn } from './time-checks';
 import {
   convertsShiftedDate,
-  isAmong,
+  hasReadingIn,
   isDuration,
-  isRecorded,
-  isStandard,
+  isOwnWallReading,
+  isStandardLibraryCall,
   publicResultsOf,
   readingsIn,
   type Trace,
   traceAll,
   traceOf,
 } from './time-flow';
-import { heldReadings } from './travels';
+import { publicResultReadings } from './travels';
 
 /** Whether code that the tracer cannot follow may read or write the time. For uses that it can follow, see `exposedReadings`. */
 export function hasOtherUse(file: FileFacts, module: ModuleDef, traces: readonly Trace[], project: ProjectFacts | undefined): boolean {
@@ -51,7 +51,7 @@ export function hasOtherUse(file: FileFacts, module: ModuleDef, traces: readonly
 const checksUntracedTime = (file: FileFacts, module: ModuleDef): boolean =>
   timeChecksIn(file).some(
     ({ expr, time, trace }) =>
-      moduleOf(file, expr) === module && trace.isStored && !isRecorded(trace) && trace.fields.size === 0 && !isDuration(file, time),
+      moduleOf(file, expr) === module && trace.isStored && !isOwnWallReading(trace) && trace.fields.size === 0 && !isDuration(file, time),
   );
 
 /** Whether a field is set by a function that the tracer does not know, or belongs to a map that callers build and the module only updates. */
@@ -64,10 +64,10 @@ function hasUntracedWriter(file: FileFacts, module: ModuleDef, trace: Trace): bo
     return record !== undefined && !record.base && traceOf(file, write).readings.size > 0;
   };
   const isOwn = (name: string): boolean => module.struct?.has(name) || fieldWritesIn(file, module, name).some(buildsRecord);
-  return isAmong(trace, heldReadings(module, file)) && ![...trace.fields.keys()].every(isOwn);
+  return hasReadingIn(trace, publicResultReadings(module, file)) && ![...trace.fields.keys()].every(isOwn);
 }
 
-const setsField = (call: Call): boolean => doesAny(call, 'sets field') || (call.local && call.name === 'assign');
+const setsField = (call: Call): boolean => hasAnyEffect(call, 'sets field') || (call.local && call.name === 'assign');
 
 /**
  * Whether the time may be used outside the module: other modules pass it in or mention the field or store that holds it, or a template may
@@ -87,9 +87,9 @@ function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, proje
   if ([...trace.publicFunctions].some((def) => isFound(name, def.name))) return true;
   if (fields.some((field) => (isProcess(module) ? isFound(name, field, ':sys.') : isFound(name, field)))) return true;
   // A caller can pass the record on to code that never names this module.
-  if (isAmong(trace, heldReadings(module, file)) && isFound(`${name}.`) && fields.some((field) => isFound(field))) return true;
-  return placesHolding(file, module, trace).some(({ kind, name: key }) => {
-    const reader = readers[kind];
+  if (hasReadingIn(trace, publicResultReadings(module, file)) && isFound(`${name}.`) && fields.some((field) => isFound(field))) return true;
+  return storesHoldingTime(file, module, trace).some(({ kind, name: key }) => {
+    const reader = storeReadMarkers[kind];
     const word = /^[A-Z]/.test(key) ? lastPart(key) : key.replace(/^:?/, ':');
     if (kind === 'term') return [`(${word}`, `{${word},`, `.${word}`].some((written) => isFound(':persistent_term.', written));
     return reader !== undefined && (isFound(reader, name) || (key !== '' && isFound(reader, word)));
@@ -97,11 +97,13 @@ function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, proje
 }
 
 /** For each kind of store that any code on the node can read, the text to search for to find such reads. */
-const readers: Partial<Record<Place['kind'], string>> = { table: ':ets.', term: ':persistent_term.', agent: 'Agent.get' };
+const storeReadMarkers: Partial<Record<StoragePlace['kind'], string>> = { table: ':ets.', term: ':persistent_term.', agent: 'Agent.get' };
 
-export function placesHolding(file: FileFacts, module: ModuleDef, trace: Trace): readonly Place[] {
+export function storesHoldingTime(file: FileFacts, module: ModuleDef, trace: Trace): readonly StoragePlace[] {
   const writes = trace.isStored ? callsIn(file, module).flatMap((call) => storedBy(file, call)) : [];
-  return writes.filter(({ place, value }) => place.kind in readers && isAmong(trace, readingsIn(file, [value]))).map(({ place }) => place);
+  return writes
+    .filter(({ place, value }) => place.kind in storeReadMarkers && hasReadingIn(trace, readingsIn(file, [value])))
+    .map(({ place }) => place);
 }
 
 const templatesIn = onceFor((file: FileFacts): string => collect(file.exprs, (e) => (e.kind === 'sigil' ? e.text : [])).join());
@@ -115,11 +117,11 @@ export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): Rea
     return operations.has(e) ? [] : exposedBy(file, e);
   });
   const returned = publicResultsOf(module).flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
-  return new Set([...traceAll(file, [...uses, ...returned]).readings, ...passedOutReadings(file), ...returnedReadings(file, module)]);
+  return new Set([...traceAll(file, [...uses, ...returned]).readings, ...escapingReadings(file), ...returnedReadings(file, module)]);
 });
 
 function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
-  const all = (exprs: readonly (Expr | undefined)[], depth = unnamed) => each(exprs, [depth]);
+  const all = (exprs: readonly (Expr | undefined)[], depth = everythingButFields) => withPath(exprs, [depth]);
   switch (e.kind) {
     case 'string':
     case 'bitstring':
@@ -137,9 +139,9 @@ function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
       const isFollowed = resultParts(file, e, []) ?? placeRead(file, e, []) ?? storedBy(file, e)[0];
       const def = calledFunction(file, e);
       if (convertsShiftedDate(e)) return [];
-      if (isFollowed || (def && def.kind !== 'defdelegate') || doesAny(e, 'shifts time') || setsField(e)) return [];
+      if (isFollowed || (def && def.kind !== 'defdelegate') || hasAnyEffect(e, 'shifts time') || setsField(e)) return [];
       if (e.module === ':ets') return exposedByTableCall(file, e);
-      return all(e.args, isStandard(e) && e.name !== 'send' ? unnamed : everything);
+      return all(e.args, isStandardLibraryCall(e) && e.name !== 'send' ? everythingButFields : everything);
     }
     default:
       return [];
@@ -163,10 +165,10 @@ function matchedAsDate(file: FileFacts, pattern: Expr): readonly Part[] {
   const match = parentOf(file, pattern);
   const uses = match?.kind === 'match' ? [match.pattern, match.value].flatMap((side) => usesOfPattern(file, side)) : [];
   const own = functionClauseOf(file, pattern);
-  return uses.length > 0 || !own ? each(uses, []) : each([...own.clause.patterns, ...exprsIn(file, own)], [everything]);
+  return uses.length > 0 || !own ? withPath(uses, []) : withPath([...own.clause.patterns, ...exprsIn(file, own)], [everything]);
 }
 
 function exposedByTableCall(file: FileFacts, call: Call): readonly Part[] {
-  if (call.name.startsWith('update')) return [...each(call.args, [unnamed]), ...rowsOf(file, call, [unnamed])];
+  if (call.name.startsWith('update')) return [...withPath(call.args, [everythingButFields]), ...rowsOf(file, call, [everythingButFields])];
   return /^(?:match|select)/.test(call.name) ? untracedColumnsOf(file, call) : [];
 }

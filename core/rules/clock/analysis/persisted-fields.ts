@@ -1,32 +1,32 @@
 /** Determines whether a field exists only in the running VM, or also in a database row, a file or an external message. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
-import { writersOf } from '../../../analysis/summaries/field-writes';
+import { modulesWritingField } from '../../../analysis/summaries/field-writes';
 import { mayComeFrom, originsOf } from '../../../analysis/values/origins';
 import { collect, type FileFacts, fullNameOf, functionClauseOf, isProcess, moduleOf } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, type Expr, valueOfPair } from '../../../elixir/ir';
 import { ectoFunctions } from '../../../libraries/ecto';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { isStandard, shiftedTime, wallReadingIn } from './time-flow';
+import { isStandardLibraryCall, shiftedTime, wallReadingIn } from './time-flow';
 
 /**
  * Whether the field that `read` accesses exists only in memory. A database column, or a field that another module sets, may be stored, sent
  * or displayed, so it must remain a date. Sharing a name with such a field matters only if the value may come from it.
  */
-export function livesInThisRun(file: FileFacts, read: Expr, name: string, project: ProjectFacts | undefined): boolean {
+export function isInMemoryOnly(file: FileFacts, read: Expr, name: string, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, read);
-  if (!module || timestamps.has(name)) return false;
+  if (!module || timestampColumns.has(name)) return false;
   if (!project || (isProcess(module) && !mayComeFrom(file, read, 'call', 'unknown'))) return true;
   const isColumn = project.code.gather([`:${name}`, /field|attribute/], columnsIn).includes(name);
-  if (!isColumn && writersOf(project.code, name).every((writer) => writer.module === module.name)) return true;
-  const { sources, ends } = recorders.into(file, read, project.code);
+  if (!isColumn && modulesWritingField(project.code, name).every((writer) => writer.module === module.name)) return true;
+  const { sources, ends } = recordingModulesFlow.into(file, read, project.code);
   // Assume that a function without callers receives the module's own struct.
   const isTraced = [...ends].every((end) => end === 'literal' || (end === 'parameter' && module.struct?.has(name)));
   return isTraced && (sources.length > 0 || ends.has('parameter')) && sources.every(({ found }) => found === module.name);
 }
 
-const recorders = defineFlow<string>('modules that record a time', {
+const recordingModulesFlow = defineFlow<string>('modules that record a time', {
   from: (file, e) => wallReadingIn(file, e) && moduleOf(file, e)?.name,
   through(file, e, path) {
     const time = shiftedTime(file, e);
@@ -50,13 +50,13 @@ export function isStoredByProject(file: FileFacts, read: Expr, fields: readonly 
 /** Returns the names of the functions that the file calls with a value from a database, a store or another node. */
 function callsWithExternalValues(file: FileFacts): readonly string[] {
   const isStore = (call: Call): boolean =>
-    !isStandard(call) && (libraryFunctionOf(call) !== undefined || ectoFunctions.test(calledName(call)));
+    !isStandardLibraryCall(call) && (libraryFunctionOf(call) !== undefined || ectoFunctions.test(calledName(call)));
   const isExternal = (e: Expr): boolean => originsOf(file, e).some((o) => o.kind === 'remote' || (o.kind === 'call' && isStore(o.at)));
   return [...file.calls].flatMap(([name, calls]) => (calls.some(({ args }) => args.some(isExternal)) ? [name] : []));
 }
 
 /** Columns that `timestamps()` adds. */
-const timestamps: ReadonlySet<string> = new Set(['inserted_at', 'updated_at']);
+const timestampColumns: ReadonlySet<string> = new Set(['inserted_at', 'updated_at']);
 
 /** Returns the field names that the file declares in schemas or in the `attributes:` of Mnesia tables. */
 function columnsIn(file: FileFacts): readonly string[] {

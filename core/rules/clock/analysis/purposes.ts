@@ -1,7 +1,7 @@
 /** Classifies how a value is used: to make a decision, to set a timer, or only for display. */
 
 import { branchesOf, calledFunction, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
-import { type Holder, type Onward, traceForward } from '../../../analysis/values/flow/forward';
+import { type ForwardFlow, type Holder, traceForward } from '../../../analysis/values/flow/forward';
 import type { Part } from '../../../analysis/values/flow/parts';
 import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import { calledName, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
@@ -14,48 +14,50 @@ import { calledName, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
 export type Purpose = 'shown' | 'waits' | 'decides';
 
 /** Returns how the value is used. Undefined if it is stored or cannot be traced to all its uses. */
-export const purposeOf = (file: FileFacts, e: Expr): Purpose | undefined => knownPurposes(e, file);
+export const purposeOf = (file: FileFacts, e: Expr): Purpose | undefined => cachedPurposeOf(e, file);
 
-const knownPurposes = onceFor((e: Expr, file: FileFacts): Purpose | undefined => {
-  const { sinks, open, isCut } = traceForward(file, purposes, [[e, []]]);
+const cachedPurposeOf = onceFor((e: Expr, file: FileFacts): Purpose | undefined => {
+  const { sinks, open, isCut } = traceForward(file, purposeFlow, [[e, []]]);
   // If a comparison selects a value that is then stored, the comparison counts as a decision.
-  const has = (purpose: Purpose) => sinks.some(({ found }) => found === purpose) || (purpose === 'decides' && open.some(isChosen));
+  const has = (purpose: Purpose) =>
+    sinks.some(({ found }) => found === purpose) || (purpose === 'decides' && open.some(isSelectedByCondition));
   return (['decides', 'waits'] as const).find(has) ?? (open.length > 0 || isCut ? undefined : 'shown');
 });
 
-const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=', '==', '!=', '===', '!==', 'in', 'not in']);
+const comparisonOperators: ReadonlySet<string> = new Set(['<', '>', '<=', '>=', '==', '!=', '===', '!==', 'in', 'not in']);
 /** Operators whose result is computed from both operands, or is one of them. */
-const carrying: ReadonlySet<string> = new Set(['+', '-', '*', '/', '||', '&&']);
+const passThroughOperators: ReadonlySet<string> = new Set(['+', '-', '*', '/', '||', '&&']);
 
 /** Matches functions that return their argument in another form: rounded, converted, formatted or put into a map. */
-const passes =
+const passThroughFunctions =
   /^(?:Kernel\.(?:abs|ceil|div|floor|inspect|max|min|rem|round|to_string|trunc)|Float\.(?:ceil|floor|round|to_string)|Integer\.(?:floor_div|to_string)|System\.convert_time_unit|:erlang\.(?:convert_time_unit|float_to_binary)|String\.\w+|Enum\.join|Map\.(?:put|merge)|Keyword\.(?:put|merge))$/;
-const shows = /^(?:Logger|IO|:logger|:io|:telemetry)\./;
-const waits = /^(?:Process\.(?:send_after|sleep)|:timer\.\w+|:erlang\.(?:send_after|start_timer))$/;
+const outputFunctions = /^(?:Logger|IO|:logger|:io|:telemetry)\./;
+const timerFunctions = /^(?:Process\.(?:send_after|sleep)|:timer\.\w+|:erlang\.(?:send_after|start_timer))$/;
 
-const purposes: Onward<Purpose> = {
-  stopAt: (file, by, { e, path }) => (by.kind === 'case' && by.subject === e && path.length === 0) || makesText(file, by),
+const purposeFlow: ForwardFlow<Purpose> = {
+  stopAt: (file, by, { e, path }) => (by.kind === 'case' && by.subject === e && path.length === 0) || returnsText(file, by),
   to(file, { kind, by, e, path }) {
-    if (kind === 'test') return ofCondition(file, e);
+    if (kind === 'test') return purposeOfCondition(file, e);
     if (kind !== 'operand') return undefined;
-    if (isTextLike(by) || makesText(file, by) || shows.test(calledName(by))) return 'shown';
+    if (isTextLike(by) || returnsText(file, by) || outputFunctions.test(calledName(by))) return 'shown';
     if (by.kind === 'case') return 'decides';
-    if (by.kind === 'receive' || waits.test(calledName(by))) return 'waits';
+    if (by.kind === 'receive' || timerFunctions.test(calledName(by))) return 'waits';
     const operator = 'operator' in by ? by.operator : '';
-    if (comparisons.has(operator)) return ofCondition(file, by);
-    if (/^(?:not|!|and|or)$/.test(operator)) return ofCondition(file, e);
-    const isPassed = by.kind === 'call' ? passes.test(calledName(by)) || by.name.startsWith('format') : carrying.has(operator);
+    if (comparisonOperators.has(operator)) return purposeOfCondition(file, by);
+    if (/^(?:not|!|and|or)$/.test(operator)) return purposeOfCondition(file, e);
+    const isPassed =
+      by.kind === 'call' ? passThroughFunctions.test(calledName(by)) || by.name.startsWith('format') : passThroughOperators.has(operator);
     return isPassed ? [[by, path]] : undefined;
   },
 };
 
-function isChosen({ e, previous }: Holder): boolean {
-  return previous !== undefined && ((/^(?:if|cond|case)$/.test(e.kind) && !isBranchOf(e, previous.e)) || isChosen(previous));
+function isSelectedByCondition({ e, previous }: Holder): boolean {
+  return previous !== undefined && ((/^(?:if|cond|case)$/.test(e.kind) && !isBranchOf(e, previous.e)) || isSelectedByCondition(previous));
 }
 
 const isBranchOf = (branch: Expr, e: Expr): boolean => e.kind === 'clause' || branchesOf(branch).includes(e);
 
-function makesText(file: FileFacts, e: Expr): boolean {
+function returnsText(file: FileFacts, e: Expr): boolean {
   const def = e.kind === 'call' && calledFunction(file, e);
   return !!def && resultsOfFunction(def).every(isTextLike);
 }
@@ -64,7 +66,7 @@ function makesText(file: FileFacts, e: Expr): boolean {
  * Classifies a comparison. It is `shown` if it only selects a string or controls logging. If it selects between computed values, returns
  * the branching expression to trace further.
  */
-function ofCondition(file: FileFacts, comparison: Expr): Purpose | readonly Part[] {
+function purposeOfCondition(file: FileFacts, comparison: Expr): Purpose | readonly Part[] {
   let condition = comparison;
   let branch = parentOf(file, condition);
   while (branch?.kind === 'binary' || branch?.kind === 'unary') {
@@ -75,18 +77,18 @@ function ofCondition(file: FileFacts, comparison: Expr): Purpose | readonly Part
   else if (branch?.kind !== 'if' || branch.condition !== condition) return 'decides';
   if (branch?.kind !== 'if' && branch?.kind !== 'cond' && branch?.kind !== 'case') return 'decides';
   const bodies = branchesOf(branch);
-  if (bodies.every((body) => onlyShows(body)) || resultsOf(branch).every(isTextLike)) return 'shown';
-  return bodies.every(isComputed) ? [[branch, []]] : 'decides';
+  if (bodies.every((body) => onlyLogsOrPrints(body)) || resultsOf(branch).every(isTextLike)) return 'shown';
+  return bodies.every(onlyComputesValue) ? [[branch, []]] : 'decides';
 }
 
 /** Whether the body only computes a value: all its calls are known conversions. */
-function isComputed(body: Expr): boolean {
-  return callsBelow(body).every((e) => passes.test(calledName(e)));
+function onlyComputesValue(body: Expr): boolean {
+  return callsBelow(body).every((e) => passThroughFunctions.test(calledName(e)));
 }
 
-function onlyShows(e: Expr): boolean {
-  if (e.kind === 'block') return e.body.every(onlyShows);
-  return isAtom(e, 'nil') || isAtom(e, 'ok') || (e.kind === 'call' && shows.test(calledName(e)));
+function onlyLogsOrPrints(e: Expr): boolean {
+  if (e.kind === 'block') return e.body.every(onlyLogsOrPrints);
+  return isAtom(e, 'nil') || isAtom(e, 'ok') || (e.kind === 'call' && outputFunctions.test(calledName(e)));
 }
 
 function isTextLike(e: Expr): boolean {

@@ -2,12 +2,12 @@
 
 import { addToGroup, collect, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { comparisonsIn, differencesIn, isReading, type Operation } from './clocks';
+import { comparisonsIn, differencesIn, isReading, type TimeOperation } from './clocks';
 import { isOrderingGuard } from './match-specs';
-import { isDuration, isRecorded, type Trace, traceOf } from './time-flow';
+import { isDuration, isOwnWallReading, type Trace, traceOf } from './time-flow';
 
 /** An operation with the current wall-clock time, possibly plus or minus a duration, as one operand. */
-export interface TimeCheck extends Operation {
+export interface TimeCheck extends TimeOperation {
   readonly now: Expr;
   readonly time: Expr;
   /** The origins of `time`. */
@@ -15,7 +15,7 @@ export interface TimeCheck extends Operation {
 }
 
 /** Returns the file's differences, then its comparisons, including ETS match specification guards such as `{:<, :"$1", cutoff}`. */
-export const operationsIn = onceFor((file: FileFacts): readonly Operation[] => [
+export const operationsIn = onceFor((file: FileFacts): readonly TimeOperation[] => [
   ...differencesIn(file),
   ...comparisonsIn(file),
   ...collect(file.exprs, (expr) => {
@@ -50,17 +50,17 @@ function freshness(file: FileFacts, e: Expr): number {
   if (isReading(file, e, 'wall', { shifted: true })) return 1;
   if (e.kind !== 'variable' && e.kind !== 'binary') return 0;
   const trace = traceOf(file, e);
-  return !isRecorded(trace) || trace.isStored ? 0 : trace.shifts.size > 0 ? 1 : 2;
+  return !isOwnWallReading(trace) || trace.isStored ? 0 : trace.shifts.size > 0 ? 1 : 2;
 }
 
 /** Returns both the wall-clock and the monotonic readings of a trace. */
 export const readingsOf = ({ readings, monotonic }: Trace): readonly Call[] => [...readings, ...monotonic];
 
-const tracesOf = (file: FileFacts, { left, right }: Operation): readonly Trace[] => [traceOf(file, left), traceOf(file, right)];
+const tracesOf = (file: FileFacts, { left, right }: TimeOperation): readonly Trace[] => [traceOf(file, left), traceOf(file, right)];
 
 /** Maps each clock reading to the operations that use it. Subtracting a duration does not count. */
-const operationsByReading = onceFor((file: FileFacts): ReadonlyMap<Call, readonly Operation[]> => {
-  const found = new Map<Call, Operation[]>();
+const operationsByReading = onceFor((file: FileFacts): ReadonlyMap<Call, readonly TimeOperation[]> => {
+  const found = new Map<Call, TimeOperation[]>();
   for (const operation of operationsIn(file)) {
     if (operation.expr.kind === 'binary' && operation.expr.operator === '-' && isDuration(file, operation.right)) continue;
     for (const reading of tracesOf(file, operation).flatMap(readingsOf)) addToGroup(found, reading, operation);
@@ -69,20 +69,20 @@ const operationsByReading = onceFor((file: FileFacts): ReadonlyMap<Call, readonl
 });
 
 /** No edit is offered if it would have to change more operations than this. */
-const groupLimit = 40;
+const maxConnectedOperations = 40;
 
 /**
  * Collects the operations that transitively share a clock reading with `start` or `readings`, and the traces of their operands. Undefined
  * if there are too many.
  */
-export function connectedTo(file: FileFacts, start: readonly Operation[], readings: readonly Call[] = []) {
+export function connectedOperations(file: FileFacts, start: readonly TimeOperation[], readings: readonly Call[] = []) {
   const operations = new Map(start.map((operation) => [operation.expr, operation]));
-  const own = (operation: Operation) => tracesOf(file, operation).flatMap(readingsOf);
+  const own = (operation: TimeOperation) => tracesOf(file, operation).flatMap(readingsOf);
   const reached = new Set([...readings, ...start.flatMap(own)]);
   for (const reading of reached) {
     for (const other of operationsByReading(file).get(reading) ?? []) {
       if (operations.has(other.expr)) continue;
-      if (operations.set(other.expr, other).size > groupLimit) return undefined;
+      if (operations.set(other.expr, other).size > maxConnectedOperations) return undefined;
       for (const next of own(other)) reached.add(next);
     }
   }
@@ -91,7 +91,7 @@ export function connectedTo(file: FileFacts, start: readonly Operation[], readin
 }
 
 /** Returns a key for `Finding.about` that identifies the checked time by its field and the readings that set it. */
-export function recordedTimeOf(file: FileFacts, { expr, trace }: TimeCheck): string {
+export function recordedTimeKey(file: FileFacts, { expr, trace }: TimeCheck): string {
   const [field = ''] = trace.fields.keys();
   const readings = [...trace.readings].map(({ id }) => id).sort();
   return field === '' && readings.length === 0 ? `${expr.id}` : `${moduleOf(file, expr)?.name} ${field} ${readings.join()}`;

@@ -6,23 +6,23 @@
 import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
-import { type End, type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
+import { type Flow, parameterAt, type TraceEnd, traceBack } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
 import {
   accessPathOf,
-  each,
   everything,
   isWildcard,
   type Part,
+  partWithin,
+  pathForKey,
   type Selectors,
-  underKey,
-  within,
+  withPath,
 } from '../../../analysis/values/flow/parts';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionDef, groupBy, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
+import { hasAnyEffect } from '../../../libraries/functions';
 import { matchSpecColumn, selectedBy } from './match-specs';
 
 export interface Trace {
@@ -49,24 +49,24 @@ export interface Trace {
 }
 
 /** `traceOf` gives up after visiting this many values. */
-const partLimit = 1000;
+const maxTracedParts = 1000;
 /** `traceOf` gives up on a field that is written in more places than this. */
 const writerLimit = 28;
 const nestingLimit = 20;
 
 /** Whether the value is always a wall-clock time that its own module has read. */
-export const isRecorded = ({ readings, isExternal, isUnknown }: Trace): boolean => readings.size > 0 && !isExternal && !isUnknown;
+export const isOwnWallReading = ({ readings, isExternal, isUnknown }: Trace): boolean => readings.size > 0 && !isExternal && !isUnknown;
 
-const tracesIn = onceFor((_: FileFacts) => ({ known: new Map<Expr, Trace>(), open: new Set<Expr>() }));
+const traceCacheOf = onceFor((_: FileFacts) => ({ known: new Map<Expr, Trace>(), open: new Set<Expr>() }));
 
 export function traceOf(file: FileFacts, e: Expr): Trace {
-  const { known, open } = tracesIn(file);
+  const { known, open } = traceCacheOf(file);
   const before = known.get(e);
   if (before) return before;
   if (open.has(e) || open.size > nestingLimit) return { ...traceAll(file, []), isUnknown: true };
   open.add(e);
   try {
-    const trace = traceAll(file, [[e, []]], partLimit);
+    const trace = traceAll(file, [[e, []]], maxTracedParts);
     known.set(e, trace);
     return trace;
   } finally {
@@ -83,10 +83,11 @@ export function traceAll(file: FileFacts, parts: readonly Part[], limit = Number
 
 /** The readings that these values hold, at any depth. */
 export const readingsIn = (file: FileFacts, exprs: readonly Expr[]): ReadonlySet<Call> =>
-  traceAll(file, each(exprs, [everything])).readings;
+  traceAll(file, withPath(exprs, [everything])).readings;
 
 /** Whether the traced time may be one of these readings. */
-export const isAmong = ({ readings }: Trace, others: ReadonlySet<Call>): boolean => [...readings].some((reading) => others.has(reading));
+export const hasReadingIn = ({ readings }: Trace, others: ReadonlySet<Call>): boolean =>
+  [...readings].some((reading) => others.has(reading));
 
 /** Returns the call that yields wall-clock time if `e` is a clock reading, `to_unix` of one, or a call of a helper that only does that. */
 export function wallReadingIn(file: FileFacts, e: Expr): Call | undefined {
@@ -94,7 +95,7 @@ export function wallReadingIn(file: FileFacts, e: Expr): Call | undefined {
   const value = e.args.length === 0 ? definitionOf(file, e) : e;
   if (value.kind !== 'call') return undefined;
   const [date] = value.args;
-  const reading = value.name === 'to_unix' && date?.kind === 'call' && doesAny(value, 'converts time') ? date : value;
+  const reading = value.name === 'to_unix' && date?.kind === 'call' && hasAnyEffect(value, 'converts time') ? date : value;
   return clockOf(reading) === 'wall' ? value : undefined;
 }
 
@@ -113,11 +114,11 @@ export function isDuration(file: FileFacts, e: Expr, byName = true): boolean {
 
 /** Whether the call is the `to_unix` in `date |> DateTime.add(ttl) |> DateTime.to_unix()`, which is treated as part of the shift. */
 export const convertsShiftedDate = ({ name, args: [date] }: Call): boolean =>
-  name === 'to_unix' && date?.kind === 'call' && doesAny(date, 'shifts time');
+  name === 'to_unix' && date?.kind === 'call' && hasAnyEffect(date, 'shifts time');
 
 /** Returns the time that `e` shifts by a duration: `now` for `now + ttl` or `DateTime.add(now, ttl)`. */
 export function shiftedTime(file: FileFacts, e: Expr): Expr | undefined {
-  if (e.kind === 'call') return doesAny(e, 'shifts time') || convertsShiftedDate(e) ? e.args[0] : undefined;
+  if (e.kind === 'call') return hasAnyEffect(e, 'shifts time') || convertsShiftedDate(e) ? e.args[0] : undefined;
   if (e.kind !== 'binary' || (e.operator !== '+' && e.operator !== '-')) return undefined;
   const isRightTime = traceOf(file, e.right).readings.size > 0;
   if (e.operator === '-') return isRightTime ? undefined : e.left;
@@ -127,7 +128,7 @@ export function shiftedTime(file: FileFacts, e: Expr): Expr | undefined {
 const standardModules = /^(?:Kernel|Enum|Stream|Map|MapSet|List|Keyword|Process|Agent|System|:ets|:erlang|:timer|:queue|:persistent_term)$/;
 
 /** Whether the call is to a standard library module that is assumed to neither leave the VM nor parse or serialize data. */
-export const isStandard = (call: Call): boolean => standardModules.test(call.module ?? '');
+export const isStandardLibraryCall = (call: Call): boolean => standardModules.test(call.module ?? '');
 
 class TimeFlow implements Flow<never> {
   readonly trace: Trace = {
@@ -152,14 +153,14 @@ class TimeFlow implements Flow<never> {
 
   through(file: FileFacts, e: Expr, path: Selectors): readonly Part[] | undefined {
     if (path.length > 0 && !isWildcard(path)) this.trace.isStored = true;
-    if (lastFieldIn(path) >= 0) return this.ofField(file, e, path);
-    if (isUnderTextKey(file, e)) return this.end('isExternal');
+    if (lastFieldIn(path) >= 0) return this.traceField(file, e, path);
+    if (isUnderStringKey(file, e)) return this.end('isExternal');
     switch (e.kind) {
       case 'binary':
-        if (e.operator === '<>' || (/^[*/]$/.test(e.operator) && isWildcard(path))) return each([e.left, e.right], path);
-        return /^(?:\|\||\+\+|&&|--|[*/])$/.test(e.operator) ? undefined : this.ofShift(file, e, path);
+        if (e.operator === '<>' || (/^[*/]$/.test(e.operator) && isWildcard(path))) return withPath([e.left, e.right], path);
+        return /^(?:\|\||\+\+|&&|--|[*/])$/.test(e.operator) ? undefined : this.traceShift(file, e, path);
       case 'call':
-        return this.ofCall(file, e, path);
+        return this.traceCall(file, e, path);
       case 'atom':
         return parameterAt(file, e) ? undefined : ((isWildcard(path) ? undefined : matchSpecColumn(file, e, path)) ?? []);
       case 'attribute':
@@ -172,18 +173,18 @@ class TimeFlow implements Flow<never> {
     }
   }
 
-  beyond(file: FileFacts, { kind, at: { e, path }, port, isSupplied }: End): readonly Part[] {
+  beyond(file: FileFacts, { kind, at: { e, path }, port, isSupplied }: TraceEnd): readonly Part[] {
     const def = parameterAt(file, e)?.owner.def;
     if (kind === 'stored' || (kind === 'message' && port)) this.trace.isStored = true;
     if (port?.[0].kind === 'message' && def?.name === 'handle_call') this.trace.isRequested = true;
     if (kind === 'parameter' && def) {
       if (def.kind === 'defp' || isWildcard(path)) return [];
       // Assume that a collection parameter is one this module built and returned earlier.
-      if (path.length > 0) return each(recordingResults(def.module, file), path);
+      if (path.length > 0) return withPath(returnedCollections(def.module, file), path);
       if (!def.clauses.some(({ defaults }) => defaults.has(parameterAt(file, e)?.index ?? -1))) this.trace.publicFunctions.add(def);
     }
     if (isSupplied || port?.[0].kind === 'init' || (kind === 'literal' && !/^(?:float|alias|fn|sigil|bitstring)$/.test(e.kind))) return [];
-    const isOwn = e.kind === 'call' && ((isStandard(e) && e.name !== 'apply') || clockOf(e));
+    const isOwn = e.kind === 'call' && ((isStandardLibraryCall(e) && e.name !== 'apply') || clockOf(e));
     this.end(kind === 'message' || (kind === 'call' && !isOwn) ? 'isExternal' : 'isUnknown');
     return [];
   }
@@ -194,7 +195,7 @@ class TimeFlow implements Flow<never> {
   }
 
   /** Returns the values that the module writes to the last field in `path`. */
-  private ofField(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
+  private traceField(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
     const [field = '', ...rest] = path.slice(lastFieldIn(path));
     const [name, module] = [field.slice(1), moduleOf(file, e)];
     const holder = path.findIndex((selector) => selector.startsWith('.'));
@@ -202,27 +203,27 @@ class TimeFlow implements Flow<never> {
     const key = `${module?.name} ${field} ${rest.join()}`;
     if (this.visited.has(key)) return [];
     this.visited.add(key);
-    const set = module ? each([...fieldWritesIn(file, module, name), module.struct?.get(name)], rest) : [];
+    const set = module ? withPath([...fieldWritesIn(file, module, name), module.struct?.get(name)], rest) : [];
     const updates = (module && updatesIn(module, file).get(field)) ?? [];
     const count = set.length + updates.length;
-    if (count === 0 || (count > writerLimit && this.limit === partLimit)) return this.end('isUnknown');
-    return [...set, ...updates.flatMap(([value, way]) => within(way.slice(1), value, rest))];
+    if (count === 0 || (count > writerLimit && this.limit === maxTracedParts)) return this.end('isUnknown');
+    return [...set, ...updates.flatMap(([value, way]) => partWithin(way.slice(1), value, rest))];
   }
 
-  private ofShift(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
+  private traceShift(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
     const time = shiftedTime(file, e);
     if (!time) return path.length > 0 ? [] : this.end('isUnknown');
     this.trace.shifts.add(e);
     return [[time, path]];
   }
 
-  private ofCall(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
+  private traceCall(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
     if (wallReadingIn(file, call)) {
       if (path.length === 0 || isWildcard(path)) this.trace.readings.add(call);
       return [];
     }
     if (clockOf(call) === 'monotonic' && path.length === 0) this.trace.monotonic.add(call);
-    if (doesAny(call, 'shifts time', 'subtracts time') || convertsShiftedDate(call)) return this.ofShift(file, call, path);
+    if (hasAnyEffect(call, 'shifts time', 'subtracts time') || convertsShiftedDate(call)) return this.traceShift(file, call, path);
     // `Map.put` on a date changes a part such as its minute, so the result is no longer a clock reading.
     if (path.length === 0 && calledName(call) === 'Map.put') return this.end('isUnknown');
     if (calledName(call) === 'GenServer.call') return this.end('isExternal');
@@ -235,7 +236,7 @@ class TimeFlow implements Flow<never> {
 const lastFieldIn = (path: Selectors): number => path.map((selector) => selector[0]).lastIndexOf('.');
 
 /** Whether the value is read from a map by a string key, which indicates parsed external data. */
-function isUnderTextKey(file: FileFacts, e: Expr): boolean {
+function isUnderStringKey(file: FileFacts, e: Expr): boolean {
   const at = bindingOf(file, e)?.at;
   const holder = at ? parentOf(file, at) : e;
   if (holder?.kind === 'call')
@@ -249,9 +250,9 @@ function isUnderTextKey(file: FileFacts, e: Expr): boolean {
  */
 const updatesIn = onceFor((module: ModuleDef, file: FileFacts) => {
   const writes = callsTo(file, ['Map.update', 'Map.update!', 'Kernel.put_in', 'Kernel.update_in'], module).flatMap((call) => {
-    const way = call.module === 'Map' ? underKey(call.args[1]) : (accessPathOf(call)?.[1] ?? []);
+    const way = call.module === 'Map' ? pathForKey(call.args[1]) : (accessPathOf(call)?.[1] ?? []);
     const written = call.name === 'put_in' ? call.args.slice(-1) : [...returnedBy(file, call.args.at(-1)), call.args[3] && call.args[2]];
-    return lastFieldIn(way) < 0 ? [] : each(written, way.slice(lastFieldIn(way)));
+    return lastFieldIn(way) < 0 ? [] : withPath(written, way.slice(lastFieldIn(way)));
   });
   return groupBy(writes, ([, way]) => way[0]);
 });
@@ -261,7 +262,7 @@ export const publicResultsOf = ({ functions }: ModuleDef): readonly Expr[] =>
   functions.filter(({ kind, callback }) => kind === 'def' && callback === undefined).flatMap(resultsOfFunction);
 
 /** The results of public functions that put a value into a map or a tuple. */
-const recordingResults = onceFor((module: ModuleDef, file: FileFacts): readonly Expr[] =>
+const returnedCollections = onceFor((module: ModuleDef, file: FileFacts): readonly Expr[] =>
   publicResultsOf(module)
     .map((result) => definitionOf(file, result))
     .filter((e) => (e.kind === 'tuple' && tagOf(e) === undefined) || (e.kind === 'call' && e.module === 'Map' && e.name === 'put')),

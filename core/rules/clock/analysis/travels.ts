@@ -1,8 +1,8 @@
-import { defineOnward } from '../../../analysis/solver/flow-onward';
+import { defineForwardFlow } from '../../../analysis/solver/flow-onward';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { functionsNamedBy, namesThisNode } from '../../../analysis/values/known-functions';
+import { functionsNamedBy, isOwnNodeCall } from '../../../analysis/values/known-functions';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { isCompared } from '../../../analysis/values/result-branches';
 import {
@@ -20,24 +20,24 @@ import {
   onceFor,
 } from '../../../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
-import { doesAny, functionsThat, splitName } from '../../../libraries/functions';
-import type { Related } from '../../../lint/rule';
+import { functionsWithEffect, hasAnyEffect, splitName } from '../../../libraries/functions';
+import type { RelatedPlace } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { ownRegistration } from '../../../project/usage/cluster-names';
 import { sinksIn } from '../../../project/usage/sinks';
 import type { Place } from '../../../text/positions';
 import { readingsReturnedBy } from './escapes';
 import type { TimeCheck } from './time-checks';
-import { isAmong, publicResultsOf, readingsIn, type Trace } from './time-flow';
+import { hasReadingIn, publicResultsOf, readingsIn, type Trace } from './time-flow';
 /** Finds evidence that a module's callers carry a recorded time to another VM, where monotonic time would be meaningless. */
 
 /** Returns a location that shows the time may leave the VM, if there is one. */
-export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: ProjectFacts | undefined): Related | undefined {
+export function findCrossNodeUse(file: FileFacts, at: Expr, trace: Trace, project: ProjectFacts | undefined): RelatedPlace | undefined {
   const module = moduleOf(file, at);
   if (!module) return undefined;
   const here = (message: string, e: Expr | undefined) => e && { message, range: e.range };
   const makers = module.functions.filter(
-    ({ kind, clauses }) => kind === 'def' && clauses.some((clause) => isAmong(trace, readingsReturnedBy(clause, file))),
+    ({ kind, clauses }) => kind === 'def' && clauses.some((clause) => hasReadingIn(trace, readingsReturnedBy(clause, file))),
   );
   // An Agent counts as well: the functions passed to it may use a time read on the caller's node.
   const isAsked = makers.some(({ callback }) => callback) || usesAgent(module, file);
@@ -45,7 +45,7 @@ export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: Proje
     here('The time is a field of a public struct.', publicFieldIn(file, module, trace, makers)) ??
     here('The table is written to disk here.', callsTo(file, [':ets.tab2file', ':ets.to_dets'], module)[0]) ??
     here('Processes of any node call this one.', isAsked ? ownRegistration(file, module, project)?.at : undefined) ??
-    (project && sentBy(project.code, makers, functionClauseOf(file, at)?.def))
+    (project && findRemoteUseByCallers(project.code, makers, functionClauseOf(file, at)?.def))
   );
 }
 
@@ -53,7 +53,7 @@ export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: Proje
 export function staysInLocalServer(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, expr);
   if (!module || !trace.isRequested || trace.readings.size > 0 || ownRegistration(file, module, project)) return false;
-  if (callsIn(file, module).some((call) => namesThisNode(call) || sinkCallsIn(file).has(call))) return false;
+  if (callsIn(file, module).some((call) => isOwnNodeCall(call) || sinkCallsIn(file).has(call))) return false;
   return !project?.code.gather([lastPart(module.name)], remoteServersIn).includes(module.name);
 }
 
@@ -82,31 +82,31 @@ function publicFieldIn(file: FileFacts, module: ModuleDef, { fields, readings }:
  * Finds where a caller sends or stores the result of one of `makers` (the functions that return the time), or runs one of them or `check`
  * on another node.
  */
-function sentBy(code: Code, makers: readonly FunctionDef[], check: FunctionDef | undefined): Related | undefined {
+function findRemoteUseByCallers(code: Code, makers: readonly FunctionDef[], check: FunctionDef | undefined): RelatedPlace | undefined {
   const names = [...makers, check].flatMap((def) => (def?.kind === 'def' && !def.callback ? fullNameOf(def) : []));
   const remote = firstFound(names, (name) =>
     code.gather([lastPart(splitName(name).module), `:${lastPart(name)}`], remoteFunctionsIn).find(({ runs }) => runs === name),
   );
   if (remote) return { message: 'Another node runs the function here.', path: remote.path, range: remote.range };
   const calls = makers.flatMap((def) => (def.callback ? [] : code.callsTo(fullNameOf(def)))).slice(0, callLimit);
-  const sink = firstFound(calls, (call) => leaving(code, call).sinks[0]);
+  const sink = firstFound(calls, (call) => traceOutOfVm(code, call).sinks[0]);
   return sink && { message: 'The time leaves the VM here.', ...sink };
 }
 
 const callLimit = 10;
 
 const remoteFunctionsIn = (file: FileFacts) =>
-  callsTo(file, functionsThat('runs on other nodes')).flatMap((call) =>
+  callsTo(file, functionsWithEffect('runs on other nodes')).flatMap((call) =>
     functionsNamedBy(call).map((runs) => ({ runs, path: file.path, range: call.callee })),
   );
 
 const sinkCallsIn = onceFor((file: FileFacts) => new Set<Expr>(sinksIn(file).map(({ call }) => call)));
 
-const leaving = defineOnward<Place>('times that leave the VM', {
+const traceOutOfVm = defineForwardFlow<Place>('times that leave the VM', {
   stopAt: (file, by) => sinkCallsIn(file).has(by),
   to(file, { by }) {
     const isLeaving =
-      by.kind === 'call' && (sinkCallsIn(file).has(by) || doesAny(by, 'encodes') || calledName(by) === ':erlang.term_to_binary');
+      by.kind === 'call' && (sinkCallsIn(file).has(by) || hasAnyEffect(by, 'encodes') || calledName(by) === ':erlang.term_to_binary');
     return isLeaving ? { path: file.path, range: by.callee } : undefined;
   },
 });
@@ -115,10 +115,10 @@ const leaving = defineOnward<Place>('times that leave the VM', {
  * For a lease that the module's callers hold, finds evidence that its holder is a node: the lease is built with a node name, or the module
  * compares against `node()`.
  */
-export function holderNodeOf(file: FileFacts, { expr, trace }: TimeCheck): Related | undefined {
+export function holderNodeOf(file: FileFacts, { expr, trace }: TimeCheck): RelatedPlace | undefined {
   const module = moduleOf(file, expr);
   if (!module || trace.publicFunctions.size + trace.fields.size === 0 || functionClauseOf(file, expr)?.def.callback) return undefined;
-  if (trace.readings.size > 0 && !isAmong(trace, heldReadings(module, file))) return undefined;
+  if (trace.readings.size > 0 && !hasReadingIn(trace, publicResultReadings(module, file))) return undefined;
   const named = firstFound(trace.fields.keys(), (name) => nodeWrittenWith(fieldWritesIn(file, module, name), file));
   const holder = named ?? comparedNodeIn(module, file);
   return holder && { message: 'The holder is a node, so other nodes see the lease.', range: holder.range };
@@ -130,8 +130,10 @@ const nodeWrittenWith = onceFor((writes: readonly Expr[], file: FileFacts): Expr
 );
 
 const comparedNodeIn = onceFor((module: ModuleDef, file: FileFacts) =>
-  callsIn(file, module).find((call) => namesThisNode(call) && isCompared(file, call)),
+  callsIn(file, module).find((call) => isOwnNodeCall(call) && isCompared(file, call)),
 );
 
 /** Returns the clock readings contained in the results of the module's public functions. */
-export const heldReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => readingsIn(file, publicResultsOf(module)));
+export const publicResultReadings = onceFor(
+  (module: ModuleDef, file: FileFacts): ReadonlySet<Call> => readingsIn(file, publicResultsOf(module)),
+);

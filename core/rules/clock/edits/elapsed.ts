@@ -10,14 +10,14 @@ import { freshName } from '../../../lint/edits/names';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt } from '../../../text/positions';
-import { differencesIn, isWallElapsed, type Operation } from '../analysis/clocks';
+import { differencesIn, isWallElapsed, type TimeOperation } from '../analysis/clocks';
 import { traceOf, wallReadingIn } from '../analysis/time-flow';
-import { travelOf } from '../analysis/travels';
-import { switchBothEnds } from './monotonic';
+import { findCrossNodeUse } from '../analysis/travels';
+import { switchWritersAndReaders } from './monotonic';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
 
 /** Switches a measurement to monotonic time, if all its readings are taken in the same function and used for nothing else. */
-export function useMonotonicTime(file: FileFacts, start: Operation): Fix | undefined {
+export function useMonotonicTime(file: FileFacts, start: TimeOperation): Fix | undefined {
   const [differences, readings] = [new Set([start]), new Set<Call>()];
   for (const { expr, left, right } of differences) {
     for (const side of [left, right]) {
@@ -46,14 +46,14 @@ const elapsedBySide = onceFor((file: FileFacts) => {
   return new Map(elapsed.flatMap((d) => [[d.left, d] as const, [d.right, d] as const]).reverse());
 });
 
-export function elapsedSuggestions(file: FileFacts, difference: Operation, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const isLocal = !travelOf(file, difference.expr, traceOf(file, difference.right), project);
-  const suggestion = (isLocal ? switchBothEnds(file, difference, project) : undefined) ?? measureBeside(file, difference);
+export function elapsedSuggestions(file: FileFacts, difference: TimeOperation, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const isLocal = !findCrossNodeUse(file, difference.expr, traceOf(file, difference.right), project);
+  const suggestion = (isLocal ? switchWritersAndReaders(file, difference, project) : undefined) ?? addMonotonicReading(file, difference);
   return suggestion ? [suggestion] : [];
 }
 
 /** Keeps a reading that is also used as a date, and adds a monotonic one on the next line. */
-function measureBeside(file: FileFacts, operation: Operation): Suggestion | undefined {
+function addMonotonicReading(file: FileFacts, operation: TimeOperation): Suggestion | undefined {
   const rewrite = new MonotonicRewrite(file, [operation], []);
   for (const side of [operation.left, operation.right]) {
     const binding = bindingOf(file, side);

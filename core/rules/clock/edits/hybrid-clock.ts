@@ -1,17 +1,17 @@
 /** Turns a last-write-wins timestamp into a hybrid logical clock: a write is always later than the copy that it replaces. */
 
-import type { Step } from '../../../analysis/values/bindings';
+import type { PathStep } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordValue } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix, suggestTemplate } from '../../../lint/edits/code';
-import { canGetParameter } from '../../../lint/edits/definitions';
+import { canAppendParameter } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
-import type { Operation } from '../analysis/clocks';
+import type { TimeOperation } from '../analysis/clocks';
 import { wallReadingIn } from '../analysis/time-flow';
 import { commentAbove } from './monotonic';
 import { integerUnitOf } from './monotonic-rewrite';
@@ -21,36 +21,41 @@ const title = 'Use a hybrid logical clock';
 const writeLimit = 20;
 
 /** `part` is the field or tuple element that holds the timestamp, and `writes` are the wall-clock values written to it. */
-export function hybridClockSuggestions(file: FileFacts, comparison: Operation, part: Step, writes: readonly Expr[]): readonly Suggestion[] {
+export function hybridClockSuggestions(
+  file: FileFacts,
+  comparison: TimeOperation,
+  part: PathStep,
+  writes: readonly Expr[],
+): readonly Suggestion[] {
   if (writes.length > writeLimit) return [];
   const tieBreak = breakTies(file, comparison, writes);
   const updates = writes.flatMap((write) => {
-    const previous = previousOf(file, write, part);
-    return previous === undefined ? [] : [laterThan(file, write, previous)];
+    const previous = previousTimestampOf(file, write, part);
+    return previous === undefined ? [] : [hybridClockEdit(file, write, previous)];
   });
   // If some writes update an existing copy, assume the others create the first version, and leave them unchanged.
   if (updates.length > 0) return suggestFix(title, ...updates, ...tieBreak);
   const [write] = writes;
   const own = write && functionClauseOf(file, write);
   const last = own?.clause.patterns.at(-1);
-  if (!write || !own || !last || writes.length > 1 || !canGetParameter(file, own)) return [];
+  if (!write || !own || !last || writes.length > 1 || !canAppendParameter(file, own)) return [];
   const name = freshName(file, write, `previous_${part.step === 'key' ? part.key : 'time'}`);
   return suggestTemplate(
     { title, caveat: `Pass the time of the replaced copy to \`${own.def.name}\`.` },
     commentAbove(file, own.clause, `${tabStop(name)}: the timestamp of the copy being replaced, or the Unix epoch for a first write.`),
     insertAt(last.range.end, `, ${tabStop(name)}`),
-    laterThan(file, write, { code: tabStop(name), mayBeNil: false }),
+    hybridClockEdit(file, write, { code: tabStop(name), mayBeNil: false }),
     ...tieBreak,
   );
 }
 
-interface Previous {
+interface PreviousTimestamp {
   readonly code: string;
   readonly mayBeNil: boolean;
 }
 
 /** Returns code that reads the timestamp of the copy being overwritten, if that copy is accessible at the write. */
-function previousOf(file: FileFacts, write: Expr, part: Step): Previous | undefined {
+function previousTimestampOf(file: FileFacts, write: Expr, part: PathStep): PreviousTimestamp | undefined {
   const holder = parentOf(file, write);
   const outer = holder && parentOf(file, holder);
   if (part.step === 'key') {
@@ -70,7 +75,7 @@ function previousOf(file: FileFacts, write: Expr, part: Step): Previous | undefi
   return part.step === 'tuple' ? { code: `get_in(${entries}, [${name}, Access.elem(${part.index})])`, mayBeNil: true } : undefined;
 }
 
-function laterThan(file: FileFacts, write: Expr, { code, mayBeNil }: Previous): TextEdit | undefined {
+function hybridClockEdit(file: FileFacts, write: Expr, { code, mayBeNil }: PreviousTimestamp): TextEdit | undefined {
   const reading = wallReadingIn(file, write.kind === 'variable' ? definitionOf(file, write, 1) : write);
   const now = textOf(file, write.range);
   if (!reading) return undefined;
@@ -85,7 +90,7 @@ function laterThan(file: FileFacts, write: Expr, { code, mayBeNil }: Previous): 
  * Adds a tie-breaker so that all nodes pick the same copy when timestamps are equal: the `node` field if there is one, otherwise the whole
  * term.
  */
-function breakTies(file: FileFacts, { expr, left, right }: Operation, writes: readonly Expr[]): readonly TextEdit[] {
+function breakTies(file: FileFacts, { expr, left, right }: TimeOperation, writes: readonly Expr[]): readonly TextEdit[] {
   if (expr.kind !== 'binary' || left.kind !== 'field' || right.kind !== 'field') return [];
   const hasNode = writes.every((write) => keywordValue(parentOf(file, parentOf(file, write) ?? write), 'node'));
   return [left, right].map(({ range, subject }) =>

@@ -4,14 +4,14 @@ import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { originsOf } from '../../../analysis/values/origins';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { hasPart, isUnderscored } from '../../../elixir/ir';
+import { containsKind, isUnderscored } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/edits/basic';
 import { contains, type TextEdit } from '../../../text/positions';
-import type { Operation } from '../analysis/clocks';
+import type { TimeOperation } from '../analysis/clocks';
 import { shiftedTime, wallReadingIn } from '../analysis/time-flow';
 
-const microseconds: Readonly<Record<string, number>> = {
+const microsecondsPerUnit: Readonly<Record<string, number>> = {
   nanosecond: 1e-3,
   microsecond: 1,
   millisecond: 1e3,
@@ -39,7 +39,7 @@ export function integerUnitOf(file: FileFacts, reading: Call): string | undefine
  * single constant.
  */
 export function unitCodeAt(file: FileFacts, unit: Expr, place: Expr): string | undefined {
-  if (!hasPart(unit, 'variable') || functionClauseOf(file, unit) === functionClauseOf(file, place)) return textOf(file, unit.range);
+  if (!containsKind(unit, 'variable') || functionClauseOf(file, unit) === functionClauseOf(file, place)) return textOf(file, unit.range);
   const values = new Set(originsOf(file, unit).map((origin) => (origin.kind === 'constant' ? constantOf(file, origin.at) : undefined)));
   return values.size === 1 ? [...values][0] : undefined;
 }
@@ -51,10 +51,10 @@ function unitOfCall(call: Call): string | undefined {
   if (module === ':timer') return 'microsecond';
   if (name !== 'diff' && (!/^(?:Naive)?(?:Date)?Time$/.test(module ?? '') || name === 'shift')) return undefined;
   const written = unit ? (unit.kind === 'atom' ? unit.value.replace(/s$/, '') : '') : (libraryFunctionOf(call)?.unit ?? 'second');
-  return written in microseconds ? written : undefined;
+  return written in microsecondsPerUnit ? written : undefined;
 }
 
-const operators: Readonly<Record<string, string>> = {
+const operatorByCompareTest: Readonly<Record<string, string>> = {
   '== lt': '<',
   '== gt': '>',
   '!= lt': '>=',
@@ -63,7 +63,7 @@ const operators: Readonly<Record<string, string>> = {
   'in eq,gt': '>=',
 };
 
-const predicates: Readonly<Record<string, string>> = { 'before?': '<', 'after?': '>' };
+const operatorByPredicate: Readonly<Record<string, string>> = { 'before?': '<', 'after?': '>' };
 
 /** Collects possibly nested replacements. `isComplete` becomes false if an expression has no monotonic equivalent. */
 export class MonotonicRewrite {
@@ -75,7 +75,7 @@ export class MonotonicRewrite {
   /** Calls of `compare/2` that are replaced together with the test of their result. */
   private readonly comparisons = new Set<Expr>();
 
-  constructor(file: FileFacts, operations: readonly Operation[], shifts: Iterable<Expr>) {
+  constructor(file: FileFacts, operations: readonly TimeOperation[], shifts: Iterable<Expr>) {
     this.file = file;
     const moved = [...shifts].filter((e) => e.kind === 'call');
     const calls = [...moved, ...operations.flatMap(({ expr, isDifference }) => (isDifference && expr.kind === 'call' ? expr : []))];
@@ -130,7 +130,7 @@ export class MonotonicRewrite {
   }
 
   private factor(call: Call): number {
-    return (microseconds[unitOfCall(call) ?? ''] ?? 1) / (microseconds[this.unit] ?? 1);
+    return (microsecondsPerUnit[unitOfCall(call) ?? ''] ?? 1) / (microsecondsPerUnit[this.unit] ?? 1);
   }
 
   /** Returns code that applies the addition or subtraction in `shift` to `time`. */
@@ -148,11 +148,11 @@ export class MonotonicRewrite {
     const hasHelper = this.unit === 'millisecond' && /^(?:second|minute|hour)$/.test(unit ?? '');
     const written = hasHelper ? this.code(size) : this.operand(size, /^\*$/);
     const count = isBack && size === amount ? written.slice(1) : written;
-    const scaled = hasHelper ? `:timer.${unit}s(${count})` : factor === 1 ? count : `${count} * ${numeral(factor)}`;
+    const scaled = hasHelper ? `:timer.${unit}s(${count})` : factor === 1 ? count : `${count} * ${formatInteger(factor)}`;
     return `${time} ${isBack ? '-' : '+'} ${scaled}`;
   }
 
-  private joined(left: Expr, operator: string, right: Expr): string {
+  private binaryCode(left: Expr, operator: string, right: Expr): string {
     return `${this.operand(left, /^[-+*]$/)} ${operator} ${this.operand(right, operator === '-' ? /^\*$/ : /^[-+*]$/)}`;
   }
 
@@ -162,30 +162,33 @@ export class MonotonicRewrite {
     this.set(call, () => {
       const sum = call.name === 'to_unix' ? this.code(time) : this.shifted(this.operand(time, /^[-+*]$/), call);
       const parent = parentOf(this.file, call);
-      return parent && (this.replacements.has(parent) || this.comparisons.has(parent)) ? sum : parenthesised(this.file, call, sum);
+      return parent && (this.replacements.has(parent) || this.comparisons.has(parent)) ? sum : parenthesiseIfNeeded(this.file, call, sum);
     });
   }
 
-  private operation({ expr, left, right, isDifference }: Operation): void {
+  private operation({ expr, left, right, isDifference }: TimeOperation): void {
     if (expr.kind !== 'call') return;
-    const joined = (operator: string) => this.joined(left, operator, right);
+    const joined = (operator: string) => this.binaryCode(left, operator, right);
     if (isDifference) {
       const factor = this.factor(expr);
-      this.set(expr, () => (factor === 1 ? parenthesised(this.file, expr, joined('-')) : `div(${joined('-')}, ${numeral(factor)})`));
+      this.set(expr, () =>
+        factor === 1 ? parenthesiseIfNeeded(this.file, expr, joined('-')) : `div(${joined('-')}, ${formatInteger(factor)})`,
+      );
       return;
     }
     const test = expr.name === 'compare' ? parentOf(this.file, expr) : expr;
-    const operator = expr.name === 'compare' ? operatorOf(test) : predicates[expr.name];
+    const operator = expr.name === 'compare' ? operatorOf(test) : operatorByPredicate[expr.name];
     this.comparisons.add(expr);
-    if (test && operator) this.set(test, () => (test === expr ? parenthesised(this.file, expr, joined(operator)) : joined(operator)));
-    else if (test?.kind === 'case') this.branches(test, joined);
+    if (test && operator)
+      this.set(test, () => (test === expr ? parenthesiseIfNeeded(this.file, expr, joined(operator)) : joined(operator)));
+    else if (test?.kind === 'case') this.rewriteCompareCase(test, joined);
     else this.isComplete = false;
   }
 
   /** Rewrites `case DateTime.compare(a, b) do :lt -> …; _ -> … end` as a `case` on `a < b`. */
-  private branches({ subject, clauses }: Expr & { kind: 'case' }, joined: (operator: string) => string): void {
+  private rewriteCompareCase({ subject, clauses }: Expr & { kind: 'case' }, joined: (operator: string) => string): void {
     const [first, second] = clauses.map(({ patterns }) => patterns[0]);
-    const operator = first?.kind === 'atom' ? operators[`== ${first.value}`] : undefined;
+    const operator = first?.kind === 'atom' ? operatorByCompareTest[`== ${first.value}`] : undefined;
     if (!first || !operator || clauses.length !== 2 || !second || !isUnderscored(second)) {
       this.isComplete = false;
       return;
@@ -199,14 +202,14 @@ export class MonotonicRewrite {
 function operatorOf(test: Expr | undefined): string | undefined {
   if (test?.kind !== 'binary') return undefined;
   const atoms = (test.right.kind === 'list' ? test.right.items : [test.right]).map((e) => (e.kind === 'atom' ? e.value : ''));
-  return operators[`${test.operator.slice(0, 2)} ${atoms.sort().join()}`];
+  return operatorByCompareTest[`${test.operator.slice(0, 2)} ${atoms.sort().join()}`];
 }
 
 /** Formats an integer as `mix format` does, with underscores from six digits on. */
-const numeral = (value: number): string => (value < 1e5 ? `${value}` : value.toLocaleString('en-US').replaceAll(',', '_'));
+const formatInteger = (value: number): string => (value < 1e5 ? `${value}` : value.toLocaleString('en-US').replaceAll(',', '_'));
 
 /** Wraps `text`, the arithmetic that replaces `e`, in parentheses if a surrounding operator or pipe needs them. */
-export function parenthesised(file: FileFacts, e: Expr, text: string): string {
+export function parenthesiseIfNeeded(file: FileFacts, e: Expr, text: string): string {
   const parent = parentOf(file, e);
   const tight =
     parent?.kind === 'binary'

@@ -2,23 +2,23 @@
 
 import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf, boundTo, isOnlyUse } from '../../../analysis/values/bindings';
-import { calledFunction, definitionOf, everyCallSeen, localCallsOf, onlyCallOf } from '../../../analysis/values/data-flow';
+import { areAllCallsKnown, calledFunction, definitionOf, localCallsOf, onlyCallOf } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Expr, hasPart } from '../../../elixir/ir';
+import { type Call, containsKind, type Expr } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt, type TextEdit } from '../../../text/positions';
-import type { Operation } from '../analysis/clocks';
+import type { TimeOperation } from '../analysis/clocks';
 import { decidesLease } from '../analysis/lease-words';
-import { exposedReadings, hasOtherUse, placesHolding } from '../analysis/other-uses';
-import { connectedTo, type TimeCheck } from '../analysis/time-checks';
-import { convertsShiftedDate, isRecorded, shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
-import { heldReadings, travelOf } from '../analysis/travels';
+import { exposedReadings, hasOtherUse, storesHoldingTime } from '../analysis/other-uses';
+import { connectedOperations, type TimeCheck } from '../analysis/time-checks';
+import { convertsShiftedDate, isOwnWallReading, shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
+import { findCrossNodeUse, publicResultReadings } from '../analysis/travels';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
-import { retyped } from './typespecs';
+import { typespecEdits } from './typespecs';
 
 /** A compile-time constant that is smaller than any monotonic time. */
 const longAgo = '-Integer.pow(2, 63)';
@@ -28,32 +28,33 @@ const longAgo = '-Integer.pow(2, 63)';
  * Empty if the time may leave the VM.
  */
 export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
-  if (travelOf(file, check.expr, check.trace, project)) return [];
+  if (findCrossNodeUse(file, check.expr, check.trace, project)) return [];
   const suggestion =
-    switchBothEnds(file, check, project) ?? (decidesLease(file, check) ? readMonotonicField(file, check, project) : undefined);
+    switchWritersAndReaders(file, check, project) ?? (decidesLease(file, check) ? readMonotonicField(file, check, project) : undefined);
   return suggestion ? [suggestion] : [];
 }
 
 /** Switches every reading used by this operation, or by operations that share readings with it, to monotonic time. */
-export function switchBothEnds(file: FileFacts, start: Operation, project: ProjectFacts | undefined): Suggestion | undefined {
+export function switchWritersAndReaders(file: FileFacts, start: TimeOperation, project: ProjectFacts | undefined): Suggestion | undefined {
   const module = moduleOf(file, start.expr);
-  const group = connectedTo(file, [start]);
+  const group = connectedOperations(file, [start]);
   if (!module || !group) return undefined;
   const { operations, traces } = group;
-  if (!traces.every(isRecorded) || hasOtherUse(file, module, traces, project)) return undefined;
+  if (!traces.every(isOwnWallReading) || hasOtherUse(file, module, traces, project)) return undefined;
   const readings = new Set(traces.flatMap((trace) => [...trace.readings]));
   const [first] = readings;
   const exposed = exposedReadings(module, file);
   const shifts = new Set(traces.flatMap((trace) => [...trace.shifts]));
   const isUnix = [...shifts].some((e) => e.kind === 'call' && convertsShiftedDate(e));
   // A time returned to callers can be switched if it is an integer, but a date struct must keep its type.
-  const isHeldDate = (reading: Call) => !isUnix && integerUnitOf(file, reading) === undefined && heldReadings(module, file).has(reading);
+  const isHeldDate = (reading: Call) =>
+    !isUnix && integerUnitOf(file, reading) === undefined && publicResultReadings(module, file).has(reading);
   if (!first || [...readings].some((reading) => exposed.has(reading) || isHeldDate(reading))) return undefined;
   const rewrite = new MonotonicRewrite(file, operations, shifts);
   const helpers: string[] = [];
   for (const reading of readings) {
     const helper = calledFunction(file, reading);
-    const isOnlyForThis = helper && everyCallSeen(file, helper) && localCallsOf(file, helper).every((call) => readings.has(call));
+    const isOnlyForThis = helper && areAllCallsKnown(file, helper) && localCallsOf(file, helper).every((call) => readings.has(call));
     if (isOnlyForThis) helpers.push(helper.name);
     rewrite.set((isOnlyForThis && wallReadingIn(file, reading)) || reading, rewrite.clock(reading));
   }
@@ -66,9 +67,9 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
     comments.set(comment.range.start, comment);
   }
   const title = 'Record and check this time with the monotonic clock';
-  const types = retyped(file, module, operations, traces, helpers);
+  const types = typespecEdits(file, module, operations, traces, helpers);
   // The project's tests are not analysed, so warn that they may write to the table too.
-  const table = traces.flatMap((trace) => placesHolding(file, module, trace)).find(({ kind, name }) => kind === 'table' && name);
+  const table = traces.flatMap((trace) => storesHoldingTime(file, module, trace)).find(({ kind, name }) => kind === 'table' && name);
   const caveat = table && 'Tests that put times into the ETS table must use the monotonic clock too.';
   return rewrite.isComplete && types
     ? { title, class: 'fix', ...(caveat && { caveat }), edits: [...comments.values(), ...types, ...rewrite.edits()] }
@@ -82,21 +83,21 @@ const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
  * Strips added and subtracted durations from `e`, following variables, and returns the underlying time. Appends the stripped expressions to
  * `shifts`.
  */
-function baseOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
+function unshiftedTimeOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
   const value = isOnlyUse(file, e) ? definitionOf(file, e, 1) : e;
   const time = shiftedTime(file, value);
   if (!time) return value;
   shifts.push(value);
-  return baseOf(file, time, shifts);
+  return unshiftedTimeOf(file, time, shifts);
 }
 
 /** Reads `expiry_monotonic` in place of `expiry`, and sets it where the module builds the lease. A lease without the new field raises. */
 function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): Suggestion | undefined {
   const module = moduleOf(file, check.expr);
   const shifts: Expr[] = [];
-  const time = baseOf(file, check.time, shifts);
+  const time = unshiftedTimeOf(file, check.time, shifts);
   const isEnd = shifts.length === 0 && /expir|until|deadline|end|_to\b/.test(textOf(file, time.range) + fieldNameOf(file, time));
-  const now = baseOf(file, check.now, shifts);
+  const now = unshiftedTimeOf(file, check.now, shifts);
   const { readings, shifts: moved } = traceOf(file, now);
   const [reading] = readings;
   const isInGuard = statementOf(file, check.expr).kind === 'clause';
@@ -109,7 +110,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectF
   const writes = name === undefined ? [] : fieldWritesIn(file, module, name);
   if (module.struct?.has(name ?? '')) return undefined;
   if (writes.length + check.trace.readings.size > 0) {
-    const isOnlyCheck = connectedTo(file, [check])?.operations.length === 1;
+    const isOnlyCheck = connectedOperations(file, [check])?.operations.length === 1;
     const isTyped = /^[ \t]*@(?:typep?|opaque|spec) .*%\{/m.test(textOf(file, module.range));
     const buildsAll = writes.length > 0 && writes.every((write) => isReadingInMap(file, write));
     if (!buildsAll || !isOnlyCheck || isTyped || hasOtherUse(file, module, [check.trace], project)) return undefined;
@@ -120,7 +121,8 @@ function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectF
   const isOnlyForThis = helper && onlyCallOf(file, helper);
   const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, definitionOf(file, now))) || now];
   // A variable holding the unit would be out of scope in another function.
-  if (hasPart(reading, 'variable') && replaced.some((e) => functionClauseOf(file, e) !== functionClauseOf(file, reading))) return undefined;
+  if (containsKind(reading, 'variable') && replaced.some((e) => functionClauseOf(file, e) !== functionClauseOf(file, reading)))
+    return undefined;
   for (const e of replaced) rewrite.set(e, rewrite.clock(reading));
   const field = `${name}_monotonic`;
   const edits: TextEdit[] = [];
@@ -143,7 +145,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectF
 }
 
 const isOnlyCheckedBy = (file: FileFacts, reading: Call, { expr }: TimeCheck): boolean =>
-  connectedTo(file, [], [reading])?.operations.every((operation) => operation.expr === expr) ?? false;
+  connectedOperations(file, [], [reading])?.operations.every((operation) => operation.expr === expr) ?? false;
 
 /** Returns an edit that inserts a comment above the statement containing `e`. */
 export function commentAbove(file: FileFacts, e: Expr, comment: string): TextEdit {

@@ -2,8 +2,8 @@
 
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { isOnlyUse } from '../../../analysis/values/bindings';
-import { definitionOf, ingredientsOf } from '../../../analysis/values/data-flow';
-import { clockOf, namesThisNode } from '../../../analysis/values/known-functions';
+import { definitionOf, dependenciesInFileOf } from '../../../analysis/values/data-flow';
+import { clockOf, isOwnNodeCall } from '../../../analysis/values/known-functions';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import { bothOrders, type Call, callsBelow, type Expr } from '../../../elixir/ir';
@@ -13,24 +13,24 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 import { namesHeartbeat } from '../analysis/liveness';
-import { connectedTo, operationsIn, readingsOf } from '../analysis/time-checks';
+import { connectedOperations, operationsIn, readingsOf } from '../analysis/time-checks';
 import { isDuration, traceOf, wallReadingIn } from '../analysis/time-flow';
-import { parenthesised, unitCodeAt } from './monotonic-rewrite';
+import { parenthesiseIfNeeded, unitCodeAt } from './monotonic-rewrite';
 
 export const toSystemTime = (file: FileFacts, { callee }: Call): TextEdit =>
   replace(callee, textOf(file, callee).replace('monotonic_time', 'system_time'));
 
-const usedAsNative = onceFor(
+const nativeUnitExprs = onceFor(
   (file: FileFacts): ReadonlySet<Expr> =>
     new Set(
       callsTo(file, ['System.convert_time_unit', ':erlang.convert_time_unit', ':telemetry.execute']).flatMap((call) =>
-        ingredientsOf(file, call),
+        dependenciesInFileOf(file, call),
       ),
     ),
 );
 
 /** Returns the monotonic readings that the module compares with a received or loaded time. */
-const readersIn = onceFor((module: ModuleDef, file: FileFacts): readonly Call[] =>
+const readingsComparedWithLoadedTime = onceFor((module: ModuleDef, file: FileFacts): readonly Call[] =>
   operationsIn(file)
     .filter(({ expr }) => moduleOf(file, expr) === module)
     .flatMap(bothOrders)
@@ -45,12 +45,12 @@ const readersIn = onceFor((module: ModuleDef, file: FileFacts): readonly Call[] 
  * recorded elsewhere.
  */
 export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, duration: number): readonly Suggestion[] {
-  const sides = [...ingredientsOf(file, mixed)].filter((e): e is Call => e.kind === 'call' && wallReadingIn(file, e) === clock);
-  const connected = connectedTo(file, [], [clock, ...sides]);
+  const sides = [...dependenciesInFileOf(file, mixed)].filter((e): e is Call => e.kind === 'call' && wallReadingIn(file, e) === clock);
+  const connected = connectedOperations(file, [], [clock, ...sides]);
   if (!connected || connected.traces.some((trace) => readingsOf(trace).length === 0)) return [];
   const readings = [...new Set(connected.readings.map((reading) => wallReadingIn(file, reading) ?? reading))];
-  if (readings.some((reading) => reading.args.length > 0 || usedAsNative(file).has(reading))) return [];
-  const words = wordsOf(...ingredientsOf(file, mixed));
+  if (readings.some((reading) => reading.args.length > 0 || nativeUnitExprs(file).has(reading))) return [];
+  const words = wordsOf(...dependenciesInFileOf(file, mixed));
   const isMilliseconds = words.has('timer') || words.has('ms');
   const isSeconds = words.has('seconds') || duration % 1000 !== 0;
   const units = isMilliseconds ? ['millisecond'] : isSeconds ? ['second', 'millisecond'] : ['millisecond', 'second'];
@@ -68,11 +68,12 @@ export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, durat
 export function systemTimeSuggestions(file: FileFacts, value: Expr, write: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const module = moduleOf(file, value);
   const sent = [...traceOf(file, value).monotonic];
-  const group = module && sent.length > 0 ? connectedTo(file, [], [...sent, ...readersIn(module, file)]) : undefined;
+  const group =
+    module && sent.length > 0 ? connectedOperations(file, [], [...sent, ...readingsComparedWithLoadedTime(module, file)]) : undefined;
   const isLocal = (e: Expr): boolean => traceOf(file, e).monotonic.size > 0 && !traceOf(file, e).isStored;
   if (!module || !group || group.operations.some(({ left, right }) => isLocal(left) && isLocal(right))) return [];
   const isStamp = traceOf(file, value).shifts.size === 0;
-  if (namesHeartbeat(file, write) || (isStamp && (group.operations.length > 0 || callsBelow(write).some(namesThisNode)))) return [];
+  if (namesHeartbeat(file, write) || (isStamp && (group.operations.length > 0 || callsBelow(write).some(isOwnNodeCall)))) return [];
   const readers = [module.name, write.module ?? module.name].flatMap(
     (name) => project?.code.filesWith([lastPart(name), 'monotonic_time']) ?? [],
   );
@@ -87,7 +88,7 @@ export function dateSuggestions(file: FileFacts, e: Expr, reading: Call): readon
   if (isOnlyUse(file, e) && definitionOf(file, e, 1) === reading) {
     return suggestFix('Use the system time', toSystemTime(file, reading));
   }
-  const conversion = ingredientsOf(file, e).find((part) => part.kind === 'call' && part.name === 'convert_time_unit');
+  const conversion = dependenciesInFileOf(file, e).find((part) => part.kind === 'call' && part.name === 'convert_time_unit');
   const unit = conversion?.kind === 'call' ? conversion.args[2] : reading.args[0];
   const unitCode = unit ? unitCodeAt(file, unit, e) : '';
   if (unitCode === undefined) return [];
@@ -95,6 +96,6 @@ export function dateSuggestions(file: FileFacts, e: Expr, reading: Call): readon
   const isPiped = e.kind === 'call' && e.piped;
   const code = isPiped
     ? `${textOf(file, e.range)} |> Kernel.+(${sum.slice(sum.lastIndexOf('System.time_offset'))})`
-    : parenthesised(file, e, sum);
+    : parenthesiseIfNeeded(file, e, sum);
   return suggestFix('Convert it to system time', replace(e.range, code));
 }

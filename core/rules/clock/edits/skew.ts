@@ -8,17 +8,17 @@ import { atomOrTagOf, children, type Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { openValue } from '../../../lint/edits/settings';
+import { placeholderValue } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { isReading, readingOf } from '../analysis/clocks';
 import { isCheckedByHolder } from '../analysis/holders';
 import type { TimeCheck } from '../analysis/time-checks';
 import { shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
-import { integerUnitOf, parenthesised } from './monotonic-rewrite';
+import { integerUnitOf, parenthesiseIfNeeded } from './monotonic-rewrite';
 
 /** For each time unit: the value of one second, and the suffix for variable names. */
-const margins: Readonly<Record<string, readonly [number, string]>> = {
+const secondAndSuffixByUnit: Readonly<Record<string, readonly [number, string]>> = {
   ':second': [1, 's'],
   ':millisecond': [1_000, 'ms'],
   ':microsecond': [1_000_000, 'us'],
@@ -35,17 +35,17 @@ export function skewSuggestions(file: FileFacts, check: TimeCheck, project: Proj
   const dates =
     unit === undefined &&
     /^(?:Naive)?DateTime$/.exec((expr.kind === 'call' ? expr.module : wallReadingIn(file, reading)?.module) ?? '')?.[0];
-  const [, suffix] = margins[dates ? ':millisecond' : (unit ?? '')] ?? [];
+  const [, suffix] = secondAndSuffixByUnit[dates ? ':millisecond' : (unit ?? '')] ?? [];
   if (!suffix) return [];
   const key = `${skewSetting}_${suffix}`;
   const name = freshName(file, expr, key);
   const time = textOf(file, now.range);
   const isPiped = expr.kind === 'call' && expr.piped && expr.args[0] === now;
   const isSubtracted = expr.kind === 'binary' && expr.operator === '-' && expr.right === now;
-  const sum = isSubtracted ? `(${time} + ${name})` : parenthesised(file, now, `${time} + ${name}`);
+  const sum = isSubtracted ? `(${time} + ${name})` : parenthesiseIfNeeded(file, now, `${time} + ${name}`);
   const laterDate = isPiped ? `${time} |> ${dates}.add(${name}, :millisecond)` : `${dates}.add(${time}, ${name}, :millisecond)`;
   const changed = codeOf(file, statement.range, [replace(now.range, dates ? laterDate : sum)]);
-  const { code, request } = openValue(file, project, key, 'the maximum clock skew');
+  const { code, request } = placeholderValue(file, project, key, 'the maximum clock skew');
   return suggestTemplate(
     { title: 'As the holder, give up the lease early', caveat: request },
     replaceCode(file, statement.range, `${name} = ${code}\n${changed}`),
@@ -68,6 +68,6 @@ export function marginIn(file: FileFacts, check: Expr): Expr | undefined {
     if (setting?.kind === 'call' && atomOrTagOf(setting.args[1])?.startsWith(skewSetting)) return amount;
     const unit = e.kind === 'call' ? (constantOf(file, given) ?? ':second') : integerUnitOf(file, reading);
     const size = Math.abs(numberOf(file, amount?.kind === 'unary' ? amount.operand : amount) ?? 0);
-    return size > 0 && size <= (margins[unit ?? '']?.[0] ?? 0) ? amount : undefined;
+    return size > 0 && size <= (secondAndSuffixByUnit[unit ?? '']?.[0] ?? 0) ? amount : undefined;
   });
 }

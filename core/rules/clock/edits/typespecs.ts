@@ -9,7 +9,7 @@ import { type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, te
 import type { Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import type { Range, TextEdit } from '../../../text/positions';
-import type { Operation } from '../analysis/clocks';
+import type { TimeOperation } from '../analysis/clocks';
 import type { Trace } from '../analysis/time-flow';
 import { integerUnitOf } from './monotonic-rewrite';
 
@@ -27,13 +27,13 @@ interface TimeType {
 }
 
 /** Matches a type or spec attribute, including its continuation lines. */
-const typespec = /^([ \t]*)@(typep?|opaque|spec) (\w+[?!]?).*(?:\r?\n\1[ \t}\])].*)*/gm;
-const timeType =
+const typespecPattern = /^([ \t]*)@(typep?|opaque|spec) (\w+[?!]?).*(?:\r?\n\1[ \t}\])].*)*/gm;
+const timeTypePattern =
   /(?:\b(?:Naive)?(?:Date)?Time\.t|:(?:erlang|os)\.timestamp|\b(non_neg|pos)_integer)\b(?:\(\))?|%(?:Naive)?(?:Date)?Time\{\}/g;
 
 const timeTypesIn = onceFor((module: ModuleDef, file: FileFacts): readonly TimeType[] =>
-  [...textOf(file, module.range).matchAll(typespec)].flatMap(({ 0: text, 2: kind, 3: name, index: offset }) =>
-    [...text.matchAll(timeType)].map(({ 0: type, 1: sign, index }) => {
+  [...textOf(file, module.range).matchAll(typespecPattern)].flatMap(({ 0: text, 2: kind, 3: name, index: offset }) =>
+    [...text.matchAll(timeTypePattern)].map(({ 0: type, 1: sign, index }) => {
       const [start, before] = [module.range.start + offset + index, text.slice(Math.max(0, index - 200), index)];
       const [, key, between = ''] = /\b(\w+): ((?:(?!\w: )[\s\S])*)$/.exec(before) ?? [];
       return {
@@ -51,10 +51,10 @@ const timeTypesIn = onceFor((module: ModuleDef, file: FileFacts): readonly TimeT
  * Returns edits that change the type of the time's fields, and in the specs of `helpers`, to `integer()`. Undefined if some other type may
  * also describe the time.
  */
-export function retyped(
+export function typespecEdits(
   file: FileFacts,
   module: ModuleDef,
-  operations: readonly Operation[],
+  operations: readonly TimeOperation[],
   traces: readonly Trace[],
   helpers: readonly string[],
 ): readonly TextEdit[] | undefined {
@@ -64,7 +64,7 @@ export function retyped(
   const hasFields = traces.some(({ fields }) => fields.size > 0);
   const operands = operations.flatMap(({ left, right }) => [left, right]);
   // `pos_integer` and `non_neg_integer` usually mean a count or duration, so consider them only where the time is a parameter.
-  const passing = functionsAround(file, isDate ? [...readings, ...operands] : operands.filter((e) => parameterBehind(file, e)));
+  const passing = relatedFunctionNames(file, isDate ? [...readings, ...operands] : operands.filter((e) => parameterBehind(file, e)));
   const isChanged = ({ key, spec }: TimeType): boolean => (key?.isDirect ? isField(key.name) : helpers.includes(spec ?? ''));
   const mayDescribe = (type: TimeType): boolean => {
     if (type.isDate !== isDate || type.key?.isDirect) return false;
@@ -79,7 +79,7 @@ export function retyped(
 /**
  * Returns the names of the functions that contain the expressions, of their callers, and of the functions the expressions are passed to.
  */
-function functionsAround(file: FileFacts, exprs: readonly Expr[]): ReadonlySet<string> {
+function relatedFunctionNames(file: FileFacts, exprs: readonly Expr[]): ReadonlySet<string> {
   const defs = exprs.flatMap((e) => {
     const [own, parent] = [functionClauseOf(file, e)?.def, parentOf(file, e)];
     const callee = parent?.kind === 'call' ? calledFunction(file, parent) : undefined;

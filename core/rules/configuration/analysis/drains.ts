@@ -8,7 +8,7 @@ import { collect, type FileFacts, groupBy } from '../../../elixir/facts';
 import { descendants, type Expr, keywordPair, stringValue, tupleItems } from '../../../elixir/ir';
 import { lifeline } from '../../../libraries/oban';
 import { type DrainKind, drains, endpoint, jobsChild, webServers } from '../../../libraries/web-servers';
-import { bitOf, environmentsAt, isInProduction } from '../../../project/environment';
+import { environmentBit, environmentsAt, isInProduction } from '../../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
@@ -22,7 +22,7 @@ export interface Drain {
 
 /** Returns the project's drain timeouts, longest first. Skips those that are only known at run time. */
 export function drainsOf(project: ProjectFacts): readonly Drain[] {
-  const inCode = project.code.gather([/shutdown_(?:grace_period|timeout)|[dD]rainer/], settingsIn);
+  const inCode = project.code.gather([/shutdown_(?:grace_period|timeout)|[dD]rainer/], drainSettingsIn);
   const production = project.config.filter(isInProduction);
   const found = drains.flatMap(({ of, name, key, within, byDefault }): readonly Drain[] => {
     const entries = production.filter(({ keys }) => keys.at(-1) === key && (within?.includes(keys.at(-2) ?? '') ?? keys.length === 2));
@@ -34,7 +34,7 @@ export function drainsOf(project: ProjectFacts): readonly Drain[] {
       return set.flatMap(({ path, range, milliseconds }) =>
         milliseconds === undefined ? [] : { of, name, seconds: milliseconds / 1000, place: { path, range } },
       );
-    return project.dependencies.has(byDefault.package) && runs(project, of) ? [{ of, name, seconds: byDefault.seconds }] : [];
+    return project.dependencies.has(byDefault.package) && runsWorkOfKind(project, of) ? [{ of, name, seconds: byDefault.seconds }] : [];
   });
   return found.sort((a, b) => b.seconds - a.seconds);
 }
@@ -56,19 +56,19 @@ function numberIn({ deploymentFiles }: ProjectFacts, { evaluated, value }: Confi
   return [...descendants(value)].map((e) => Number(stringValue(e))).find((number) => number > 0);
 }
 
-const runs = ({ children, config, dependencies }: ProjectFacts, of: Drain['of']): boolean =>
+const runsWorkOfKind = ({ children, config, dependencies }: ProjectFacts, of: Drain['of']): boolean =>
   of === 'requests'
     ? dependencies.has(endpoint.package) || webServers.some((server) => children.has(server))
     : children.has(jobsChild) && config.some((entry) => isInProduction(entry) && entry.keys[1] === 'queues' && entry.keys.length > 2);
 
 /** Returns the drain timeouts that production code passes as options, in a child spec or a socket declaration. */
-function settingsIn(file: FileFacts): readonly (Place & { readonly key: string; readonly milliseconds: number | undefined })[] {
+function drainSettingsIn(file: FileFacts): readonly (Place & { readonly key: string; readonly milliseconds: number | undefined })[] {
   if (file.path.endsWith('.exs') || roleOf(file.path) !== 'production') return [];
   return collect(file.exprs, (e) =>
     drains.flatMap(({ key, within }) => {
       const options = within ? optionsOf(e, within) : e.kind === 'list' ? e : undefined;
       const pair = options && keywordPair(definitionOf(file, options), key);
-      if (!pair || (environmentsAt(file, pair) & bitOf('prod')) === 0) return [];
+      if (!pair || (environmentsAt(file, pair) & environmentBit('prod')) === 0) return [];
       return { key, milliseconds: numberOf(file, pair.value), path: file.path, range: pair.range };
     }),
   );

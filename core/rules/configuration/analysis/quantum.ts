@@ -1,10 +1,10 @@
 /** Quantum: the schedulers of a project, and the jobs that are meant for one node. */
 
-import { findInFunction, placeOf, searchFor } from '../../../analysis/calls/call-graph';
-import { hasEffect } from '../../../analysis/calls/external-effects';
+import { defineCallSearch, findInFunction, placeOf } from '../../../analysis/calls/call-graph';
+import { hasExternalEffect } from '../../../analysis/calls/external-effects';
 import { onceFor } from '../../../elixir/facts';
 import { descendants, type Expr, keywordValue, tupleItems } from '../../../elixir/ir';
-import type { Related } from '../../../lint/rule';
+import type { RelatedPlace } from '../../../lint/rule';
 import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 
@@ -21,12 +21,15 @@ export const schedulersOf = onceFor((project: ProjectFacts): ReadonlySet<string>
 });
 
 /** Searches for side effects that accumulate when repeated, such as inserting a row or sending an email. */
-const addingUp = searchFor(/./, (_, step) => hasEffect(step) && !/\.(?:update|delete|put|patch)/.test(step.calls));
+const nonIdempotentEffectSearch = defineCallSearch(
+  /./,
+  (_, step) => hasExternalEffect(step) && !/\.(?:update|delete|put|patch)/.test(step.calls),
+);
 
 /**
  * Returns evidence that one of the scheduler's jobs should run only once per cluster: the `Random` strategy, or a non-idempotent effect.
  */
-export function jobForOne(project: ProjectFacts, scheduler: string): Related | undefined {
+export function findSingletonJob(project: ProjectFacts, scheduler: string): RelatedPlace | undefined {
   const settings = project.config.filter((entry) => entry.keys[0] === scheduler && isInProduction(entry));
   const byDefault = settings.find(({ keys }) => keys.length === 2 && keys[1] === 'run_strategy')?.value;
   for (const { keys, value, path } of settings) {
@@ -40,7 +43,7 @@ export function jobForOne(project: ProjectFacts, scheduler: string): Related | u
       if (strategy === 'Quantum.RunStrategy.Local') continue;
       if (strategy === 'Quantum.RunStrategy.Random') return { message: 'This job is meant for one node.', path, range: task.range };
       for (const runs of project.code.functionsNamed(`${module.name}.${name.value}`)) {
-        const does = runs.arity === args.items.length && findInFunction(addingUp, project.code, runs);
+        const does = runs.arity === args.items.length && findInFunction(nonIdempotentEffectSearch, project.code, runs);
         if (does) return { message: 'A job does this once per node.', ...placeOf(does) };
       }
     }

@@ -11,76 +11,81 @@ import type { ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
 /** Whether a value is a single node name or a list of names. */
-export type Shape = 'one' | 'list';
+export type NodeNameShape = 'one' | 'list';
 
-export interface Strings {
+export interface StringOrigin {
   /** Where the first string is created. Undefined if no string reaches the value. */
   readonly source: Place | undefined;
   /** Whether the value may also hold non-strings, such as atoms. */
   readonly isMixed: boolean;
 }
 
-const makesString =
+const stringReturningCallPattern =
   /^(?:System\.(?:get_env|fetch_env!)|String\.(?:trim\w*|replace\w*|downcase|to_charlist)|(?:Kernel|Atom|List)\.to_(?:string|charlist)|Enum\.join|File\.read!)$/;
 
 /** A read of the application config that supplies a node name or a list of names. */
-interface Setting {
+interface NodeNameSetting {
   readonly app: string;
   readonly keys: readonly string[];
-  readonly shape: Shape;
+  readonly shape: NodeNameShape;
   readonly isFallbackMixed: boolean;
 }
 
-const names = defineFlow<'string' | Setting>('node names as strings', {
+const stringNameFlow = defineFlow<'string' | NodeNameSetting>('node names as strings', {
   crosses: ['result', 'caller'],
   stopAt(file, e) {
     const clauses = parameterAt(file, e)?.owner.def.clauses ?? [];
-    return clauses.length > 1 || (e.kind === 'variable' && asksForType(functionClauseOf(file, e) ?? file, file));
+    return clauses.length > 1 || (e.kind === 'variable' && hasTypeCheck(functionClauseOf(file, e) ?? file, file));
   },
-  from: (file, e, path) => (isMade(e, path) ? 'string' : settingRead(file, e, path)),
+  from: (file, e, path) => (createsStrings(e, path) ? 'string' : settingRead(file, e, path)),
   through: (_file, e) => (isAtom(e, 'nil') ? [] : undefined),
 });
 
-export function stringsIn(file: FileFacts, e: Expr, shape: Shape, project?: ProjectFacts): Strings {
-  const { sources, ends } = names.into(file, e, project?.code, shape === 'list' ? ['item'] : []);
+export function stringOriginOf(file: FileFacts, e: Expr, shape: NodeNameShape, project?: ProjectFacts): StringOrigin {
+  const { sources, ends } = stringNameFlow.into(file, e, project?.code, shape === 'list' ? ['item'] : []);
   const all = sources.map(({ found, at }) =>
-    found === 'string' ? { source: at, isMixed: false } : project && configuredAs(found, project),
+    found === 'string' ? { source: at, isMixed: false } : project && stringOriginOfSetting(found, project),
   );
   return { source: all.find((each) => each?.source)?.source, isMixed: ends.size > 0 || all.some((each) => each?.isMixed !== false) };
 }
 
-function isMade(e: Expr, path: Selectors): boolean {
+function createsStrings(e: Expr, path: Selectors): boolean {
   if (path.join() === 'item')
     return e.kind === 'sigil' ? /^[wW]$/.test(e.name) && !e.modifiers.includes('a') : calledName(e) === 'String.split';
   if (e.kind === 'sigil' || path.length > 0) return e.kind === 'sigil' && path.length === 0 && /^[sScC]$/.test(e.name);
-  return e.kind === 'string' || e.kind === 'charlist' || (e.kind === 'binary' && e.operator === '<>') || makesString.test(calledName(e));
+  return (
+    e.kind === 'string' ||
+    e.kind === 'charlist' ||
+    (e.kind === 'binary' && e.operator === '<>') ||
+    stringReturningCallPattern.test(calledName(e))
+  );
 }
 
-function settingRead(file: FileFacts, e: Expr, path: Selectors): Setting | undefined {
+function settingRead(file: FileFacts, e: Expr, path: Selectors): NodeNameSetting | undefined {
   const read = e.kind === 'call' && e.module === 'Application' ? evaluate(file, e) : undefined;
   const shape = path.at(-1) === 'item' ? 'list' : 'one';
   const inner = shape === 'list' ? path.slice(0, -1) : path;
   if (read?.kind !== 'unknown' || read.source?.kind !== 'configuration' || inner.some((key) => !key.startsWith('.'))) return undefined;
-  const isFallbackMixed = read.fallback !== undefined && names.into(file, read.fallback.expr, undefined, path).ends.size > 0;
+  const isFallbackMixed = read.fallback !== undefined && stringNameFlow.into(file, read.fallback.expr, undefined, path).ends.size > 0;
   return { app: read.source.app, keys: [read.source.key, ...inner.map((key) => key.slice(1))], shape, isFallbackMixed };
 }
 
 /** Whether the code calls `is_atom` or `is_binary`. Such code is assumed to convert strings itself. */
-const asksForType = onceFor((about: FunctionClause | FileFacts, file: FileFacts): boolean =>
+const hasTypeCheck = onceFor((about: FunctionClause | FileFacts, file: FileFacts): boolean =>
   exprsIn(file, about).some((e) => /\.is_(?:atom|binary)$/.test(calledName(e))),
 );
 
 const settingsIn = (file: FileFacts) =>
   configIn(file).map(({ range, value }) => ({
     start: range.start,
-    one: stringsIn(file, value, 'one'),
-    list: stringsIn(file, value, 'list'),
+    one: stringOriginOf(file, value, 'one'),
+    list: stringOriginOf(file, value, 'list'),
   }));
 
 /**
  * Traces the production value of a setting back to strings. The result is mixed if any environment, or the fallback, may give a non-string.
  */
-function configuredAs({ app, keys, shape, isFallbackMixed }: Setting, project: ProjectFacts): Strings | undefined {
+function stringOriginOfSetting({ app, keys, shape, isFallbackMixed }: NodeNameSetting, project: ProjectFacts): StringOrigin | undefined {
   const of = ({ path, range }: Place) => project.code.gatherIn(path, settingsIn).find(({ start }) => start === range.start)?.[shape];
   const setting = settingOf(project.config, app, keys);
   const all = project.config.filter((entry) => entry.app === app && entry.keys.join() === keys.join());

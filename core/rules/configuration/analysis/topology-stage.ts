@@ -1,26 +1,26 @@
 /** Detects topologies that are selected only outside production, including by a project-specific check such as `stage == :test`. */
 
-import { byUse, waysTo } from '../../../analysis/solver/ways';
+import { callPathsTo, sameFileUses } from '../../../analysis/solver/call-paths';
 import { clausesOf } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf, textOf } from '../../../analysis/values/evaluation/value';
-import { type FileFacts, functionClauseOf, stepsUpFrom } from '../../../elixir/facts';
+import { ancestorPairsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { type Clause, type Expr, pairsOf } from '../../../elixir/ir';
-import { bitOf, environmentOf, environmentsAt } from '../../../project/environment';
+import { environmentBit, environmentOf, environmentsAt } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 
 /** Whether the topology is for tests, or for development where the file has another one for production. */
-export function isForRunningAlone(file: FileFacts, topology: TopologyExpr): boolean {
-  const stages = topology.environment === 'test' ? bitOf('test') : stagesAt(file, topology.options);
-  return stages === bitOf('test') || ((stages & bitOf('prod')) === 0 && topologiesIn(file).length > 1);
+export function isDevOrTestTopology(file: FileFacts, topology: TopologyExpr): boolean {
+  const stages = topology.environment === 'test' ? environmentBit('test') : stagesAt(file, topology.options);
+  return stages === environmentBit('test') || ((stages & environmentBit('prod')) === 0 && topologiesIn(file).length > 1);
 }
 
-const all = bitOf('dev') | bitOf('test') | bitOf('prod');
+const allStages = environmentBit('dev') | environmentBit('test') | environmentBit('prod');
 
 /** Returns a bit mask of the environments in which the value is used, judging by the conditions and keys that select it. */
 function stagesAt(file: FileFacts, e: Expr): number {
-  const { callers } = byUse(file);
-  const ways = waysTo([{ use: e, stages: stagesAround(file, e) }], {
+  const { callers } = sameFileUses(file);
+  const ways = callPathsTo([{ use: e, stages: stagesAround(file, e) }], {
     callers({ use, stages }) {
       const uses = callers(use);
       return uses.length > maxUses ? [] : uses.map((next) => ({ use: next, stages: stages & stagesAround(file, next) }));
@@ -32,45 +32,48 @@ function stagesAt(file: FileFacts, e: Expr): number {
 
 function stagesAround(file: FileFacts, e: Expr): number {
   const environment = environmentOf(environmentsAt(file, e));
-  let stages = environment ? bitOf(environment) : all;
-  for (const [parent, child] of stepsUpFrom(file, e)) stages &= selectedBy(file, parent, child);
+  let stages = environment ? environmentBit(environment) : allStages;
+  for (const [parent, child] of ancestorPairsOf(file, e)) stages &= stagesSelectedBy(file, parent, child);
   const own = functionClauseOf(file, e);
 
-  return own ? stages & ofClause(file, own.clause, clausesOf(own.def)) : stages;
+  return own ? stages & stagesOfClause(file, own.clause, clausesOf(own.def)) : stages;
 }
 
 const maxUses = 8;
 
-const stageOf = (file: FileFacts, e: Expr | undefined): number => (e && e.kind !== 'variable' ? bitOf(textOf(evaluate(file, e)) ?? '') : 0);
+const stageOf = (file: FileFacts, e: Expr | undefined): number =>
+  e && e.kind !== 'variable' ? environmentBit(textOf(evaluate(file, e)) ?? '') : 0;
 
-function selectedBy(file: FileFacts, parent: Expr, child: Expr): number {
+function stagesSelectedBy(file: FileFacts, parent: Expr, child: Expr): number {
   if (child.kind === 'pair') {
     // A key selects an environment only if a sibling key names another one. A lone topology named `test` is started everywhere.
     const own = stageOf(file, child.key);
-    return own && pairsOf(parent).some(({ key }) => stageOf(file, key) & ~own) ? own : all;
+    return own && pairsOf(parent).some(({ key }) => stageOf(file, key) & ~own) ? own : allStages;
   }
   if (parent.kind === 'if' && child !== parent.condition) {
-    const { stages, holds } = testedBy(file, parent.condition);
-    return stages === 0 ? all : holds === (child === parent.consequent) ? stages : all & ~stages;
+    const { stages, holds } = parseStageTest(file, parent.condition);
+    return stages === 0 ? allStages : holds === (child === parent.consequent) ? stages : allStages & ~stages;
   }
-  return (parent.kind === 'case' || parent.kind === 'cond') && child.kind === 'clause' ? ofClause(file, child, parent.clauses) : all;
+  return (parent.kind === 'case' || parent.kind === 'cond') && child.kind === 'clause'
+    ? stagesOfClause(file, child, parent.clauses)
+    : allStages;
 }
 
 /** Returns a bit mask of the environments that the clause matches. A catch-all gets those that no other clause names. */
-function ofClause(file: FileFacts, clause: Clause, clauses: readonly Clause[]): number {
+function stagesOfClause(file: FileFacts, clause: Clause, clauses: readonly Clause[]): number {
   const named = ({ patterns, guard }: Clause): number =>
     [...patterns, ...(guard ? [guard] : [])].reduce((sum, part) => {
-      const { stages, holds } = testedBy(file, part);
+      const { stages, holds } = parseStageTest(file, part);
       return sum | stageOf(file, part) | (holds ? stages : 0);
     }, 0);
-  return named(clause) || all & ~clauses.slice(0, maxUses).reduce((sum, other) => sum | named(other), 0);
+  return named(clause) || allStages & ~clauses.slice(0, maxUses).reduce((sum, other) => sum | named(other), 0);
 }
 
 /**
  * Parses `stage == :test`, `stage != :prod` or `stage in [:dev, :test]`. Returns the environments named, and whether the test is true in
  * them.
  */
-function testedBy(file: FileFacts, e: Expr): { readonly stages: number; readonly holds: boolean } {
+function parseStageTest(file: FileFacts, e: Expr): { readonly stages: number; readonly holds: boolean } {
   if (e.kind !== 'binary' || !/^(?:[=!]==?|in|not in)$/.test(e.operator)) return { stages: 0, holds: true };
   const values = e.operator.endsWith('in') ? listOf(evaluate(file, e.right)).items.map(({ expr }) => expr) : [e.left, e.right];
   return { stages: values.reduce((sum, value) => sum | stageOf(file, value), 0), holds: !/^(?:!|not)/.test(e.operator) };

@@ -2,7 +2,7 @@
 
 import type { FileFacts } from '../../../elixir/facts';
 import { suggestFix } from '../../../lint/edits/code';
-import { relativeTo } from '../../../lint/edits/lists';
+import { withoutOwnPath } from '../../../lint/edits/lists';
 import type { ProjectFinding, Rule } from '../../../lint/rule';
 import { problemsOf } from '../../../project/formation/formation';
 import type { ProjectFacts } from '../../../project/project';
@@ -25,6 +25,6 @@ function formationFindings(rule: string, project: ProjectFacts | undefined, file
     // One deployment setting may break several topologies, so give their findings the same `cause`.
     ...(problem.others.length > 0 && { cause: `${problem.message} ${problem.others.map(({ path, range }) => `${path} ${range.start}`)}` }),
     ...(problem.others.length > 0 && { related: problem.others }),
-    ...(fix && { suggestions: () => suggestFix(fix.title, ...relativeTo(problem.place.path, fix.edits)) }),
+    ...(fix && { suggestions: () => suggestFix(fix.title, ...withoutOwnPath(problem.place.path, fix.edits)) }),
   }));
 }

@@ -2,10 +2,10 @@
 
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
-import { editIn, relativeTo } from '../../../lint/edits/lists';
+import { editIn, withoutOwnPath } from '../../../lint/edits/lists';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { launchesIn } from '../../../project/formation/formation';
-import type { Grace } from '../../../project/platforms/lifecycle';
+import type { GracePeriod } from '../../../project/platforms/lifecycle';
 import type { Container } from '../../../project/platforms/workload';
 import type { ProjectFacts } from '../../../project/project';
 import { type LostSignal, lostSignals } from '../../../project/shutdown';
@@ -15,10 +15,10 @@ export const execEdits = (project: ProjectFacts, { programs }: LostSignal): read
   programs.map((program) => program && editIn(project, program.path, () => insertAt(program.range.start, 'exec ')));
 
 /** Raises the grace period to at least `seconds`, and sends SIGTERM in place of SIGINT. */
-export function longerGrace(
+export function suggestLongerGracePeriod(
   project: ProjectFacts,
   container: Container,
-  grace: Grace,
+  grace: GracePeriod,
   seconds: number,
   path: string,
 ): readonly Suggestion[] {
@@ -46,7 +46,7 @@ export function longerGrace(
   const paths = [container.place.path, ...launches.map(({ image }) => image?.path)];
   const lost = lostSignals(project.deploymentFiles, launches).filter((each) => paths.includes(each.path));
   edits.push(...lost.slice(0, 1).flatMap((each) => execEdits(project, each)));
-  return suggestFix(interrupt ? 'Stop the node with SIGTERM, and let it drain' : 'Raise the grace period', ...relativeTo(path, edits));
+  return suggestFix(interrupt ? 'Stop the node with SIGTERM, and let it drain' : 'Raise the grace period', ...withoutOwnPath(path, edits));
 }
 
 /** Inserts settings below the app name in `fly.toml`, below a service's name, or above a pod's `containers:`. */

@@ -6,15 +6,15 @@ import { exprsIn, type FileFacts, isInCapture, moduleOf, parentOf, textOf } from
 import type { Expr } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
-import { passedThrough, wrappedIn } from '../../../lint/edits/pipes';
+import { wrapArgumentInCall, wrapInCall } from '../../../lint/edits/pipes';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
-import type { Shape, Strings } from '../analysis/string-names';
+import type { NodeNameShape, StringOrigin } from '../analysis/string-names';
 
 const title = 'Convert the node names to atoms';
 
-export function atomSuggestions(file: FileFacts, e: Expr, shape: Shape, { isMixed, source }: Strings): readonly Suggestion[] {
-  const literals = asLiterals(file, e);
+export function atomSuggestions(file: FileFacts, e: Expr, shape: NodeNameShape, { isMixed, source }: StringOrigin): readonly Suggestion[] {
+  const literals = atomLiteralEdits(file, e);
   if (literals) return suggestFix(title, ...literals);
   const isCharlist = source?.path === file.path && /^(?:'|~[cC])|to_charlist/.test(textOf(file, source.range));
   if (isMixed || isCharlist) return [];
@@ -25,12 +25,12 @@ export function atomSuggestions(file: FileFacts, e: Expr, shape: Shape, { isMixe
   const call = parentOf(file, e);
   return suggestFix(
     title,
-    call?.kind === 'call' ? passedThrough(file, call, call.args.indexOf(e), name, rest) : wrappedIn(file, e, name, rest),
+    call?.kind === 'call' ? wrapArgumentInCall(file, call, call.args.indexOf(e), name, rest) : wrapInCall(file, e, name, rest),
   );
 }
 
 /** Returns edits that rewrite string literals as atoms. Undefined if a value is not a literal or has other uses. */
-function asLiterals(file: FileFacts, e: Expr): readonly TextEdit[] | undefined {
+function atomLiteralEdits(file: FileFacts, e: Expr): readonly TextEdit[] | undefined {
   const written = textOf(file, e.range);
   if (e.kind === 'atom' || written.startsWith(':"')) return [];
   if (/^~[wW]/.test(written)) return [replace(e.range, written.replace(/[sc]?$/, 'a'))];
@@ -40,6 +40,6 @@ function asLiterals(file: FileFacts, e: Expr): readonly TextEdit[] | undefined {
     exprsIn(file, moduleOf(file, e) ?? file).filter((each) => each.kind === 'attribute' && each.name === name);
   const isOnly = e.kind === 'attribute' ? reads(e.name).length === 1 : isOnlyUse(file, e);
   const parts = e.kind === 'list' && !e.tail ? e.items : isOnly ? definitionsOf(file, e) : [];
-  const edits = parts.map((part) => asLiterals(file, part));
+  const edits = parts.map((part) => atomLiteralEdits(file, part));
   return parts.length > 0 && edits.every((each) => each !== undefined) ? edits.flat() : undefined;
 }

@@ -25,7 +25,7 @@ export function renameSetting(file: FileFacts, entry: ConfigEntry, name: string,
 }
 
 /** Moves all top-level HyParView keys into a new `hyparview:` list. The keys must be adjacent. */
-export function moveBelow(file: FileFacts, entries: readonly ConfigEntry[]): Fix | undefined {
+export function moveAllUnderHyparview(file: FileFacts, entries: readonly ConfigEntry[]): Fix | undefined {
   const top = entries.filter((entry) => entry.keys.length === 1);
   if (top.some(({ keys }) => keys[0] === 'hyparview')) return undefined;
   const moved = top.filter(({ keys }) => hyparviewKeys.has(keys[0] ?? '') || (keys[0] ?? '') in oldHyparviewKeys);
@@ -43,13 +43,18 @@ export function moveBelow(file: FileFacts, entries: readonly ConfigEntry[]): Fix
 
 export const isPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w+:\s/.test(textOf(file, range));
 
-export const withoutSetting = (file: FileFacts, entry: ConfigEntry): readonly Suggestion[] =>
+export const suggestRemoveSetting = (file: FileFacts, entry: ConfigEntry): readonly Suggestion[] =>
   suggestFix('Remove this setting', ...(isPair(file, entry) ? [removeItem(file.text, entry.range)] : []));
 
 /** Moves one key into the `hyparview:` list, creating the list if needed. */
-export function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): readonly Suggestion[] {
+export function suggestMoveUnderHyparview(
+  file: FileFacts,
+  entries: readonly ConfigEntry[],
+  entry: ConfigEntry,
+  name: string,
+): readonly Suggestion[] {
   const key = oldHyparviewKeys[name] ?? name;
-  if (entries.some(({ keys }) => keys.join() === `hyparview,${key}`)) return withoutSetting(file, entry);
+  if (entries.some(({ keys }) => keys.join() === `hyparview,${key}`)) return suggestRemoveSetting(file, entry);
   if (!isPair(file, entry)) return [];
   const pair = textOf(file, entry.range).replace(name, key);
   const list = entries.find(({ keys }) => keys.join() === 'hyparview')?.value;
@@ -60,7 +65,7 @@ export function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], ent
   return suggestFix('Move it under hyparview:', ...edits);
 }
 
-export const workingManagers = ({ value }: ConfigEntry): readonly Suggestion[] =>
+export const suggestWorkingManagers = ({ value }: ConfigEntry): readonly Suggestion[] =>
   [...partisanManagers.keys()]
     .filter((manager) => !manager.includes('static'))
     .flatMap((manager) => suggestFix(`Use :${manager}`, replace(value.range, `:${manager}`)));

@@ -10,9 +10,9 @@ import { baseNames, strategies } from '../../../libraries/libcluster';
 import { replace } from '../../../lint/edits/basic';
 import { addChildren } from '../../../lint/edits/children';
 import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
-import { withoutLeftovers } from '../../../lint/edits/leftovers';
+import { removeUnusedCode } from '../../../lint/edits/leftovers';
 import { addItemAfter, addItems, removeItem } from '../../../lint/edits/lists';
-import type { OpenValue } from '../../../lint/edits/settings';
+import type { PlaceholderValue } from '../../../lint/edits/settings';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
@@ -33,7 +33,7 @@ function addToConfig(file: FileFacts, topology: TopologyExpr, pairs: readonly st
 }
 
 /** Returns a tab stop for a missing option. A basename defaults to the project's only release; anything else to `System.fetch_env!/1`. */
-function openOption(key: string, project: ProjectFacts | undefined): OpenValue {
+function optionPlaceholder(key: string, project: ProjectFacts | undefined): PlaceholderValue {
   const [release, other] = project?.releaseNames ?? [];
   if (baseNames.includes(key) && release && !other) return { code: `"${tabStop(release)}"`, request: `Check \`${key}\`.` };
   const variable = `CLUSTER_${key.replace(/^kubernetes_/, '').toUpperCase()}`;
@@ -45,7 +45,7 @@ function openOption(key: string, project: ProjectFacts | undefined): OpenValue {
 }
 
 /** Suggests `edits` plus tab stops for the missing `keys`. If no key is missing, the suggestion needs no input. */
-export function withKeys(
+export function suggestAddKeys(
   file: FileFacts,
   topology: TopologyExpr,
   keys: readonly string[],
@@ -54,7 +54,7 @@ export function withKeys(
   edits: readonly TextEdit[] = [],
 ): readonly Suggestion[] {
   if (keys.length === 0) return suggestFix(title, ...edits);
-  const options = keys.map((key) => ({ key, ...openOption(key, project) }));
+  const options = keys.map((key) => ({ key, ...optionPlaceholder(key, project) }));
   const pairs = options.map(({ key, code }) => `${key}: ${code}`);
   // Without a timeout, `Epmd` connects only once.
   if (keys.includes('hosts') && !keywordPair(configOf(file, topology), 'timeout')) pairs.push('timeout: 30_000');
@@ -64,11 +64,11 @@ export function withKeys(
 /** Replaces an option's value in the option itself: a variable or an attribute that holds it may have other readers. */
 function replaceValue(file: FileFacts, { expr }: Entry, code: string): readonly TextEdit[] {
   const value = expr.kind === 'pair' ? expr.value : tupleItems(expr, 2)[1];
-  return value ? [replace(value.range, code), ...withoutLeftovers(file, [value])] : [];
+  return value ? [replace(value.range, code), ...removeUnusedCode(file, [value])] : [];
 }
 
 /** Replaces a value with an atom. The mode `:hostname` also needs the name of the service. */
-export function withValue(
+export function suggestAtomValue(
   file: FileFacts,
   topology: TopologyExpr,
   entry: Entry,
@@ -77,23 +77,23 @@ export function withValue(
 ): readonly Suggestion[] {
   const [edits, service] = [replaceValue(file, entry, `:${atom}`), 'kubernetes_service_name'];
   const missing = atom === 'hostname' && !keywordPair(configOf(file, topology), service) ? [service] : [];
-  return edits.length > 0 ? withKeys(file, topology, missing, project, `Use :${atom}`, edits) : [];
+  return edits.length > 0 ? suggestAddKeys(file, topology, missing, project, `Use :${atom}`, edits) : [];
 }
 
 /** Suggests turning an atom into a string. Secrets, and values such as `nil` or numbers, get a tab stop for the user to fill in. */
-export function withString(file: FileFacts, entry: Entry, project: ProjectFacts | undefined): readonly Suggestion[] {
+export function suggestStringValue(file: FileFacts, entry: Entry, project: ProjectFacts | undefined): readonly Suggestion[] {
   const { name, value } = entry;
   const title = name === 'secret' ? 'Read the secret from the environment' : 'Make it a string';
   if (name !== 'secret' && value.kind === 'atom' && /^(?!(?:nil|true|false|ignore)$)[\w.-]+$/.test(value.value))
     return suggestFix(title, ...replaceValue(file, entry, `"${value.value}"`));
-  const { code, request } = openOption(name, project);
+  const { code, request } = optionPlaceholder(name, project);
   return suggestTemplate({ title, caveat: request }, ...replaceValue(file, entry, code));
 }
 
-export function withoutKey(file: FileFacts, entry: Expr): readonly Suggestion[] {
+export function suggestRemoveKey(file: FileFacts, entry: Expr): readonly Suggestion[] {
   return suggestFix(
     'Remove this key',
-    ...(parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range), ...withoutLeftovers(file, [entry])] : []),
+    ...(parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range), ...removeUnusedCode(file, [entry])] : []),
   );
 }
 
@@ -105,8 +105,8 @@ export function renameKey(file: FileFacts, { expr, key, name }: Entry, meant: st
 }
 
 /** Moves a sibling key of `config:` into `config:`, under the name that the strategy reads. */
-export function movedIntoConfig(file: FileFacts, topology: TopologyExpr, pair: Pair, name: string): readonly Suggestion[] {
-  if (keywordPair(configOf(file, topology), name)) return withoutKey(file, pair);
+export function suggestMoveIntoConfig(file: FileFacts, topology: TopologyExpr, pair: Pair, name: string): readonly Suggestion[] {
+  if (keywordPair(configOf(file, topology), name)) return suggestRemoveKey(file, pair);
   const code = `${name}: ${codeOf(file, pair.value.range)}`;
   const edits = topology.config
     ? [addToConfig(file, topology, [code]), removeItem(file.text, pair.range)]
@@ -115,9 +115,9 @@ export function movedIntoConfig(file: FileFacts, topology: TopologyExpr, pair: P
 }
 
 /** Moves an option of the topology itself, such as `connect:`, out of `config:`. */
-export function movedOutOfConfig(file: FileFacts, topology: TopologyExpr, entry: Expr, name: string): readonly Suggestion[] {
+export function suggestMoveOutOfConfig(file: FileFacts, topology: TopologyExpr, entry: Expr, name: string): readonly Suggestion[] {
   const { strategy, options } = topology;
-  if (!strategy || entry.kind !== 'pair' || keywordPair(options, name)) return withoutKey(file, entry);
+  if (!strategy || entry.kind !== 'pair' || keywordPair(options, name)) return suggestRemoveKey(file, entry);
   const edits = [addItemAfter(file.text, strategy.range, codeOf(file, entry.range)), removeItem(file.text, entry.range)];
   return suggestFix('Move it out of config:', ...edits);
 }
@@ -126,7 +126,7 @@ export function movedOutOfConfig(file: FileFacts, topology: TopologyExpr, entry:
  * Suggests switching to the strategy `meant` and adding its required keys. If `meant` is undefined, suggests each strategy whose required
  * keys are already present.
  */
-export function withStrategy(
+export function suggestStrategy(
   file: FileFacts,
   topology: TopologyExpr,
   meant: string | undefined,
@@ -148,19 +148,19 @@ export function withStrategy(
     }
     const isKnown = list !== undefined || !topology.config;
     const missing = strategy.required.filter((key) => isKnown && !keywordPair(list, key) && !renamed.has(key));
-    return withKeys(file, topology, missing, project, title, [replace(given.range, name), ...renamed.values()]);
+    return suggestAddKeys(file, topology, missing, project, title, [replace(given.range, name), ...renamed.values()]);
   });
 }
 
 /** Suggests renaming a duplicate topology by appending its strategy's name, or a number if that name is taken. */
-export function withOwnName(file: FileFacts, { name, strategyName = '' }: TopologyExpr, range: Range): readonly Suggestion[] {
+export function suggestUniqueTopologyName(file: FileFacts, { name, strategyName = '' }: TopologyExpr, range: Range): readonly Suggestion[] {
   const kind = snakeCaseOf(lastPart(strategyName));
   const isTaken = kind === '' || topologiesIn(file).some((other) => other.name === `${name}_${kind}`);
   const fresh = `${name}_${isTaken ? topologiesIn(file).length : kind}`;
   return suggestFix('Give this topology its own name', replace(range, textOf(file, range).replace(name, fresh)));
 }
 
-export function withOwnId(file: FileFacts, child: Expr, given: Expr | undefined, number: number): readonly Suggestion[] {
+export function suggestUniqueChildId(file: FileFacts, child: Expr, given: Expr | undefined, number: number): readonly Suggestion[] {
   const id = `:cluster_supervisor_${number}`;
   const edit = given
     ? replace(given.range, id)
@@ -169,7 +169,7 @@ export function withOwnId(file: FileFacts, child: Expr, given: Expr | undefined,
 }
 
 /** Suggests starting `Cluster.Supervisor` in the application that depends on libcluster. */
-export function withSupervisor(project: ProjectFacts): readonly Suggestion[] {
+export function suggestClusterSupervisor(project: ProjectFacts): readonly Suggestion[] {
   const app = appAt(project.apps, project.dependencies.get('libcluster')?.place?.path ?? '')?.name;
   const topologies = 'Application.get_env(:libcluster, :topologies, [])';
   const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);

@@ -4,7 +4,7 @@ import { clausesOf, definitionOf, exprsRunBy } from '../../../analysis/values/da
 import { originsOf } from '../../../analysis/values/origins';
 import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, tagOf, tupleItems, valueOfPair } from '../../../elixir/ir';
-import { argumentOf, functionsThat } from '../../../libraries/functions';
+import { argumentOf, functionsWithEffect } from '../../../libraries/functions';
 import { machineTags } from '../../../libraries/ra';
 import type { ProjectContext, ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
@@ -30,9 +30,9 @@ function startedMachines(file: FileFacts): readonly string[] {
 export const serverStarts = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'];
 
 /** Yields the calls that every replica runs during `apply/3`, grouped by `causeOf` so that each cause is reported once. */
-export function* appliedCallsBy<Cause>(file: FileFacts, machine: ModuleDef, causeOf: (call: Call) => Cause | undefined) {
+export function* groupCallsInApply<Cause>(file: FileFacts, machine: ModuleDef, causeOf: (call: Call) => Cause | undefined) {
   const clauses = clausesOf(findFunction(machine, 'apply', 3));
-  const calls = exprsRunBy(file, clauses, (e) => isEffect(file, e)).filter((e) => e.kind === 'call');
+  const calls = exprsRunBy(file, clauses, (e) => isEffectCallback(file, e)).filter((e) => e.kind === 'call');
   for (const [cause, [first, ...others]] of groupBy(calls, causeOf)) if (cause && first) yield [cause, [first, ...others]] as const;
 }
 
@@ -46,24 +46,24 @@ const localStores: readonly { readonly reads: RegExp; readonly writes: RegExp }[
  * Whether the call accesses per-replica storage: ETS, the process dictionary or files, if the machine both writes and reads them. In such a
  * machine, calls to local GenServers count too, since they may be part of that storage.
  */
-export function isOwnStorage(file: FileFacts, machine: ModuleDef, call: Call): boolean {
+export function isReplicaStorageCall(file: FileFacts, machine: ModuleDef, call: Call): boolean {
   const name = calledName(call);
   const isToLocalServer = /^GenServer\.(?:call|cast)$/.test(name) && call.args[0]?.kind !== 'tuple';
-  return ownStoresOf(machine, file).some(({ reads, writes }) => isToLocalServer || reads.test(name) || writes.test(name));
+  return replicaStoresOf(machine, file).some(({ reads, writes }) => isToLocalServer || reads.test(name) || writes.test(name));
 }
 
-const ownStoresOf = onceFor((machine: ModuleDef, file: FileFacts) => {
-  const names = [...appliedCallsBy(file, machine, calledName)].map(([name]) => name);
+const replicaStoresOf = onceFor((machine: ModuleDef, file: FileFacts) => {
+  const names = [...groupCallsInApply(file, machine, calledName)].map(([name]) => name);
   return localStores.filter(({ reads, writes }) => names.some((name) => reads.test(name)) && names.some((name) => writes.test(name)));
 });
 
 /** Whether `e` is an anonymous function inside an effect such as `{:log, indexes, fn … end}`. Only the leader runs it, once. */
-const isEffect = (file: FileFacts, e: Expr): boolean =>
+const isEffectCallback = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'fn' && [...ancestorsOf(file, e)].some((around) => /^(?:log|log_ext|mod_call|aux)$/.test(tagOf(around) ?? ''));
 
 /** Returns the machine and initial-members arguments of each call that starts a cluster or server. */
 function raStarts(file: FileFacts): readonly { readonly machine: Expr; readonly members: Expr }[] {
-  return callsTo(file, functionsThat('starts voters')).flatMap((call) => {
+  return callsTo(file, functionsWithEffect('starts voters')).flatMap((call) => {
     const members = argumentOf(call, 'members');
     const machine = members && call.args[call.args.indexOf(members) - 1];
     return members && machine && machineTags.includes(tagOf(definitionOf(file, machine)) ?? '') ? [{ machine, members }] : [];
@@ -71,7 +71,7 @@ function raStarts(file: FileFacts): readonly { readonly machine: Expr; readonly 
 }
 
 /** Returns the `config` expression of each `{:module, Machine, config}` passed to a start call or as `machine:`. */
-export function machineArguments(file: FileFacts): readonly Expr[] {
+export function machineConfigsIn(file: FileFacts): readonly Expr[] {
   const machines = raStarts(file).map(({ machine }) => machine);
   machines.push(...collect(file.exprs, (e) => valueOfPair(e, 'machine') ?? []));
   const found = machines.flatMap((machine) => {
@@ -83,7 +83,7 @@ export function machineArguments(file: FileFacts): readonly Expr[] {
 }
 
 /** Returns the initial member lists: arguments of start calls, and `initial_members:` in a server's configuration. */
-export function firstMembers(file: FileFacts): readonly Expr[] {
+export function initialMembersIn(file: FileFacts): readonly Expr[] {
   const given = raStarts(file).map(({ members }) => members);
   if (!file.calls.has(':ra.start_server') && !file.calls.has(':ra.start_cluster')) return given;
   return [...given, ...collect(file.exprs, (e) => valueOfPair(e, 'initial_members') ?? [])];

@@ -16,7 +16,7 @@ import { type Call, calledName, type Expr, tupleItems } from '../../../elixir/ir
 import { insertAt, replace } from '../../../lint/edits/basic';
 import {
   argumentCodeOf,
-  assigned,
+  assignmentCode,
   codeOf,
   removeWithSpaceAfter,
   renameCall,
@@ -29,7 +29,7 @@ import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 
 /** A call in `apply/3` whose result is unused: either the side effect itself, or a call to a helper that performs it. */
-interface Site {
+interface SideEffectSite {
   readonly call: Call;
   readonly effect: string;
   /** The statement that contains the call: the call itself, or an enclosing `if` or loop. */
@@ -42,7 +42,7 @@ export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: re
   const edits: TextEdit[] = [];
   const helpers = new Set<FunctionDef>();
   for (const clause of findFunction(machine, 'apply', 3)?.clauses ?? []) {
-    const sites: Site[] = [];
+    const sites: SideEffectSite[] = [];
     for (const call of callsIn(file, clause)) {
       const helper = calledFunction(file, call);
 
@@ -67,12 +67,13 @@ export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: re
 /**
  * Matches calls that cannot become effects: they must run on each replica, return a needed value, or would make the leader wait for itself.
  */
-const noEffect =
+const unconvertibleCallPattern =
   /^(?::ets\.|Process\.put|:persistent_term\.|:timer\.(?:sleep|tc)|:telemetry\.span|:ra\.process_command|Node\.monitor|:erlang\.monitor)/;
 
 function effectOf(file: FileFacts, { def }: FunctionClause, call: Call): string | undefined {
   const [name, args] = [calledName(call), call.args.map((arg) => argumentCodeOf(file, arg))];
-  if (noEffect.test(name) || call.applied || call.blocks || (args.includes('self()') && /send|timer/.test(name))) return undefined;
+  if (unconvertibleCallPattern.test(name) || call.applied || call.blocks || (args.includes('self()') && /send|timer/.test(name)))
+    return undefined;
   if (/^(?:Kernel|:erlang|Process)\.send$/.test(name)) return `{:send_msg, ${args[0]}, ${args[1]}}`;
   if (name === 'Process.monitor') {
     const takesDown = def.clauses.some(({ clause }) => mayMatch(clause.patterns[1], ['down', undefined, undefined]));
@@ -89,15 +90,15 @@ function discardingStatement(file: FileFacts, call: Call): Expr | undefined {
   const body = parent?.kind === 'block' ? parent : call;
   const holder = parentOf(file, body);
   const each = holder?.kind === 'clause' ? parentOf(file, parentOf(file, holder) ?? holder) : undefined;
-  const isEach = each?.kind === 'call' && each.module === 'Enum' && each.name === 'each' && resultsOfFn(each) === 1;
+  const isEach = each?.kind === 'call' && each.module === 'Enum' && each.name === 'each' && callbackClauseCount(each) === 1;
   const isIf = holder?.kind === 'if' && !(holder.consequent && holder.alternative);
   const statement = isEach ? each : isIf || (holder?.kind === 'for' && holder.options.length === 0) ? holder : undefined;
   return statement && statementOf(file, statement) === statement && statementsAfter(file, statement).length > 0 ? statement : undefined;
 }
 
-const resultsOfFn = ({ args: [, fn] }: Call): number => (fn?.kind === 'fn' ? fn.clauses.length : 0);
+const callbackClauseCount = ({ args: [, fn] }: Call): number => (fn?.kind === 'fn' ? fn.clauses.length : 0);
 
-function returnEffects(file: FileFacts, { clause }: FunctionClause, sites: readonly Site[]): readonly TextEdit[] | undefined {
+function returnEffects(file: FileFacts, { clause }: FunctionClause, sites: readonly SideEffectSite[]): readonly TextEdit[] | undefined {
   const edits: TextEdit[] = [];
   const pending = new Map<Expr, { readonly code: string; readonly isList: boolean }[]>();
   for (const [index, { call, effect, statement }] of sites.entries()) {
@@ -120,17 +121,17 @@ function returnEffects(file: FileFacts, { clause }: FunctionClause, sites: reado
     const code = given ? codeOf(file, given.range) : '';
     const whole = given ? [{ code: given.kind === 'tuple' ? code : `List.wrap(${code})`, isList: given.kind !== 'tuple' }] : [];
     const rest = given?.kind === 'list' && !given.tail ? given.items.map((e) => ({ code: codeOf(file, e.range), isList: false })) : whole;
-    const list = [...items, ...rest].map((item) => (item.isList ? item.code : `[${item.code}]`)).reduce(concatenated);
+    const list = [...items, ...rest].map((item) => (item.isList ? item.code : `[${item.code}]`)).reduce(concatListCode);
     edits.push(given ? replaceCode(file, given.range, list) : insertAt((reply as Expr).range.end, `, ${list}`));
   }
   return edits;
 }
 
-const concatenated = (left: string, right: string): string =>
+const concatListCode = (left: string, right: string): string =>
   left.endsWith(']') && right.startsWith('[') ? `${left.slice(0, -1)}, ${right.slice(1)}` : `${left} ++ ${right}`;
 
 function bindEffect(file: FileFacts, name: string, call: Call, effect: string, statement: Expr): string {
   const toMap = statement.kind === 'call' && statement !== call ? [renameCall(statement, 'map')] : [];
   const code = statement === call ? effect : codeOf(file, statement.range, [replace(call.range, effect), ...toMap]);
-  return assigned(name, code);
+  return assignmentCode(name, code);
 }

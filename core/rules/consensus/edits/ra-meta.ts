@@ -1,7 +1,7 @@
 /** Replaces nondeterministic calls in a `:ra` machine with a replicated value: a field of `meta`, or a new part of the command. */
 
-import { sitesLeadingTo } from '../../../analysis/solver/ways';
-import { callingClausesOf, everyCallSeen, localCallsOf } from '../../../analysis/values/data-flow';
+import { sitesLeadingTo } from '../../../analysis/solver/call-paths';
+import { areAllCallsKnown, callingClausesOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import {
   callsTo,
@@ -13,9 +13,9 @@ import {
   onceFor,
   textOf,
 } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, type Expr, hasPart, isAtom } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, containsKind, type Expr, isAtom } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { placedIn, suggestFix, suggestTemplate } from '../../../lint/edits/code';
+import { suggestFix, suggestTemplate, withEditPath } from '../../../lint/edits/code';
 import { freshName, variableOfPattern } from '../../../lint/edits/names';
 import type { Fix, SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -29,14 +29,14 @@ const isApply = ({ def }: FunctionClause): boolean => def.name === 'apply' && de
 export function metaSuggestions(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): readonly Suggestion[] {
   const isClock = calls.every(clockOf);
   // `meta.system_time` is constant during a command, so it cannot replace two clock reads that measure a duration.
-  const measures = calls.some((call) => isMonotonic(call) && !isOnlyOne(file, call, calls));
-  const passed = !measures && !isPartial(file, calls) && passMeta(file, machine, calls);
+  const measures = calls.some((call) => isMonotonic(call) && !isAloneInClause(file, call, calls));
+  const passed = !measures && !wouldBreakRemainingCode(file, calls) && passMeta(file, machine, calls);
   if (!passed) return [];
   const edits = calls.map((call) => {
     const meta = passed.nameAt(call);
     const code = isClock
-      ? timeOf(file, call, `${meta}.system_time`)
-      : isOncePerCommand(file, call, calls) && indexOf(call, `${meta}.index`);
+      ? timeReplacement(file, call, `${meta}.system_time`)
+      : isOncePerCommand(file, call, calls) && indexReplacement(call, `${meta}.index`);
     return code ? replace(call.range, code) : undefined;
   });
   const title = isClock ? "Use the leader's time, meta.system_time" : "Use the command's index as the unique value";
@@ -44,7 +44,7 @@ export function metaSuggestions(file: FileFacts, machine: ModuleDef, calls: read
 }
 
 /** Whether the replacement would break other code that still reads the monotonic clock or calls `is_reference`. */
-function isPartial(file: FileFacts, calls: readonly Call[]): boolean {
+function wouldBreakRemainingCode(file: FileFacts, calls: readonly Call[]): boolean {
   const replaced = new Set<Expr>(calls);
   if (calls.some(isMonotonic) && monotonicReadsIn(file).some((read) => !replaced.has(read))) return true;
   return calls.some(({ name }) => name === 'make_ref') && testsForReference(file);
@@ -58,16 +58,17 @@ const testsForReference = onceFor((file: FileFacts): boolean => file.exprs.some(
 
 function isOncePerCommand(file: FileFacts, call: Call, calls: readonly Call[]): boolean {
   const clause = functionClauseOf(file, call);
-  return !!clause && isApply(clause) && !enclosing(file, call, 'for', 'fn') && isOnlyOne(file, call, calls);
+  return !!clause && isApply(clause) && !enclosing(file, call, 'for', 'fn') && isAloneInClause(file, call, calls);
 }
 
-const isOnlyOne = (file: FileFacts, call: Call, calls: readonly Call[]): boolean =>
+const isAloneInClause = (file: FileFacts, call: Call, calls: readonly Call[]): boolean =>
   calls.every((other) => other === call || functionClauseOf(file, other) !== functionClauseOf(file, call));
 
-const indexOf = ({ name }: Call, index: string): string | undefined => (/^(?:make_ref|unique_integer)$/.test(name) ? index : undefined);
+const indexReplacement = ({ name }: Call, index: string): string | undefined =>
+  /^(?:make_ref|unique_integer)$/.test(name) ? index : undefined;
 
 /** Returns code that converts `time` (milliseconds) to the type and unit that the call returns. */
-function timeOf(file: FileFacts, call: Call, time: string): string | undefined {
+function timeReplacement(file: FileFacts, call: Call, time: string): string | undefined {
   const [unit, more] = call.args.map((arg) => textOf(file, arg.range));
   if (/^(?:system|os|monotonic)_time$/.test(call.name)) {
     if (unit === ':millisecond') return time;
@@ -104,7 +105,7 @@ function passMeta(
   for (const def of new Set(needing.filter((clause) => !isApply(clause)).map(({ def }) => def))) {
     const hasSpec = textOf(file, machine.range).includes(`@spec ${def.name}(`);
     const isTaken = machine.functions.some(({ name, arity }) => name === def.name && arity === def.arity + 1);
-    if (!everyCallSeen(file, def) || def.minArity < def.arity || hasSpec || isTaken) return undefined;
+    if (!areAllCallsKnown(file, def) || def.minArity < def.arity || hasSpec || isTaken) return undefined;
     for (const clause of def.clauses) {
       const name = needing.includes(clause) ? nameIn(clause) : '_meta';
       edits.push(appendTo(file, clause.nameRange.end, clause.clause.patterns.at(-1), name));
@@ -127,13 +128,13 @@ function appendTo(file: FileFacts, nameEnd: number, last: Expr | undefined, code
 /** Returns the literal commands that the file sends, directly or through a local helper. */
 function commandsIn(file: FileFacts) {
   const commands = new Set(callsTo(file, [':ra.process_command', ':ra.pipeline_command']).flatMap((call) => literalCommands(file, call)));
-  return [...commands].map((e) => ({ path: file.path, shape: shapeOf(e), ...extension(e) }));
+  return [...commands].map((e) => ({ path: file.path, shape: shapeOf(e), ...appendElementTemplate(e) }));
 }
 
 const shapeOf = (e: Expr): string => `${atomOrTagOf(e)}/${e.kind === 'tuple' ? e.items.length : 0}`;
 
 /** Describes how to append an element to a command or its pattern: replace `range` with `before + element + after`. */
-function extension(e: Expr) {
+function appendElementTemplate(e: Expr) {
   const end = (e.kind === 'tuple' ? (e.items.at(-1) ?? e) : e).range.end;
   return e.kind === 'atom'
     ? { range: e.range, before: `{:${e.value}, `, after: '}' }
@@ -153,15 +154,15 @@ export function commandSuggestions(file: FileFacts, project: ProjectFacts | unde
     const isShared = clause.def.clauses.some(
       (other) => other !== clause && shapeOf(other.clause.patterns[1] ?? command) === shapeOf(command),
     );
-    const isOpen = call.args.some((arg) => hasPart(arg, 'variable', 'attribute', 'call'));
+    const isOpen = call.args.some((arg) => containsKind(arg, 'variable', 'attribute', 'call'));
     if (isShared || isOpen) return [];
     const name = freshName(file, call, nameFor(call));
-    const own = extension(command);
+    const own = appendElementTemplate(command);
     edits.push(replace(call.range, tabStop(name)), replace(own.range, own.before + tabStop(name) + own.after));
     const qualified = call.module === 'Kernel' ? '' : `${call.module}.`;
     const code = `${qualified}${call.name}(${call.args.map((arg) => textOf(file, arg.range)).join(', ')})`;
     for (const { path, range, before, after } of [...commandsIn(file), ...others].filter(({ shape }) => shape === shapeOf(command)))
-      edits.push(placedIn(file, path, replace(range, before + code + after)));
+      edits.push(withEditPath(file, path, replace(range, before + code + after)));
   }
   const caveat = 'Check all senders. An existing log needs a new machine version.';
   return suggestTemplate({ title: 'Pass the value in the command', caveat }, ...edits);
@@ -173,7 +174,7 @@ function nameFor({ module = '', name }: Call): string {
 }
 
 /** Returns a safe fix if every call reads the system time in milliseconds directly in `apply/3`, which is what `meta.system_time` holds. */
-export function useMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Fix | undefined {
+export function metaTimeFix(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Fix | undefined {
   const isSame = (call: Call): boolean =>
     /\.(?:system|os)_time$/.test(calledName(call)) &&
     isAtom(call.args[0], 'millisecond') &&

@@ -1,6 +1,6 @@
 /** Suggestions for the code and configuration that start `:ra`. */
 
-import { described, perModule } from '../../../analysis/summaries/descriptions';
+import { lookUpDescription, perModule } from '../../../analysis/summaries/descriptions';
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
@@ -72,14 +72,14 @@ export function configMapSuggestions(file: FileFacts, given: Expr, value: Expr, 
   const title = isEmpty ? 'Pass an empty map' : 'Pass a map';
   const edit = isAtom(value, 'nil') ? replace(value.range, '%{}') : replaceCode(file, given.range, map);
   const machine = tupleItems(parentOf(file, given))[1];
-  const takesMap = described(file, project?.code, constantOf(file, machine), initsIn) ?? isEmpty;
+  const takesMap = lookUpDescription(file, project?.code, constantOf(file, machine), initAcceptsMapByModule) ?? isEmpty;
   return (isEmpty || isKeyword) && takesMap
     ? suggestFix(title, edit)
     : suggestTemplate({ title, caveat: '`init/1` has to read it as one.' }, edit);
 }
 
 /** For each module with an `init/1`, returns whether it accepts a map: it ignores its argument, or reads it only with map operations. */
-function initsIn(file: FileFacts) {
+function initAcceptsMapByModule(file: FileFacts) {
   const readsMap = (e: Expr | undefined): boolean =>
     e?.kind === 'access' || e?.kind === 'field' || (e?.kind === 'call' && e.module === 'Map');
   const takesMap = (config: Expr | undefined): boolean =>

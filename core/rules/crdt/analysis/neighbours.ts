@@ -8,7 +8,7 @@ import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
 import { startsIn } from '../../../project/sites';
 
 /** A call of `DeltaCrdt.set_neighbours(crdt, neighbours)`. */
-export interface Neighbours {
+export interface SetNeighboursCall {
   readonly call: Call;
   readonly crdt: Expr;
   /** Undefined unless the neighbours are a list literal. */
@@ -16,7 +16,7 @@ export interface Neighbours {
 }
 
 /** Returns the `set_neighbours` calls in source order. */
-export function neighboursIn(file: FileFacts): readonly Neighbours[] {
+export function neighboursIn(file: FileFacts): readonly SetNeighboursCall[] {
   return callsTo(file, ['DeltaCrdt.set_neighbours/2']).flatMap((call) => {
     const [crdt, given] = call.args;
     const list = given && definitionOf(file, given);
@@ -25,7 +25,7 @@ export function neighboursIn(file: FileFacts): readonly Neighbours[] {
 }
 
 /** Returns an id for the replica that `e` refers to, equal for all references to it. Undefined unless this file starts the replica. */
-export function localReplica(file: FileFacts, e: Expr): string | undefined {
+export function localReplicaId(file: FileFacts, e: Expr): string | undefined {
   const value = definitionOf(file, e);
   const named = constantOf(file, value);
   if (named !== undefined) return startedNames(file).has(named) ? named : undefined;

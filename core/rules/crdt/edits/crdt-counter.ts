@@ -26,7 +26,7 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
   if (value.left.kind === 'variable' && !removal) return [];
 
   const isOtherKey = (other: Expr | undefined): boolean => other?.kind === 'atom' && key.kind === 'atom' && other.value !== key.value;
-  const others = callsTo(file, accesses, moduleOf(file, write)).filter(
+  const others = callsTo(file, crdtAccessFunctions, moduleOf(file, write)).filter(
     (call) => call !== read && call !== write && !isOtherKey(call.args[1]),
   );
   const isSameCrdt = (call: Call): boolean => !!call.args[0] && textOf(file, call.args[0].range) === textOf(file, crdt.range);
@@ -53,7 +53,9 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
   );
 }
 
-const accesses = ['get', 'put', 'delete', 'merge', 'drop', 'take', 'to_map', 'read', 'mutate'].map((name) => `DeltaCrdt.${name}`);
+const crdtAccessFunctions = ['get', 'put', 'delete', 'merge', 'drop', 'take', 'to_map', 'read', 'mutate'].map(
+  (name) => `DeltaCrdt.${name}`,
+);
 
 /** Returns the enclosing `get(…) || 0` if there is one, otherwise the call itself. */
 function withDefault(file: FileFacts, get: Call): Expr {

@@ -5,31 +5,33 @@ import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { appendItem, insertAt, insertLinesAfter, replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, renameCall, replaceCode, suggestFix } from '../../../lint/edits/code';
+import { assignmentCode, codeOf, renameCall, replaceCode, suggestFix } from '../../../lint/edits/code';
 import { wholeLines } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Finding, Suggestion } from '../../../lint/rule';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
-import { localReplica, type Neighbours } from '../analysis/neighbours';
+import { localReplicaId, type SetNeighboursCall } from '../analysis/neighbours';
 
 /** `only` is the single element of the neighbour list passed to `call`. */
 export function allNeighboursSuggestions(file: FileFacts, call: Call, only: Expr): readonly Suggestion[] {
-  const edits = contains(call.range, only.range) ? (afterLoop(file, call, only) ?? ofAllNodes(file, call, only)) : undefined;
+  const edits = contains(call.range, only.range)
+    ? (moveCallAfterLoop(file, call, only) ?? useAllConnectedNodes(file, call, only))
+    : undefined;
   return suggestFix('Pass all neighbours in one call', ...(edits ?? []));
 }
 
-function setAll(file: FileFacts, call: Call, replaced: Expr, list: string): TextEdit {
+function setAllNeighboursEdit(file: FileFacts, call: Call, replaced: Expr, list: string): TextEdit {
   const name = freshName(file, call, 'neighbours');
   return replaceCode(
     file,
     replaced.range,
-    `${assigned(name, list)}\n${codeOf(file, call.range, [replace((call.args[1] as Expr).range, name)])}`,
+    `${assignmentCode(name, list)}\n${codeOf(file, call.range, [replace((call.args[1] as Expr).range, name)])}`,
   );
 }
 
 /** Rewrites a loop that ends with `call` to collect the neighbours, and moves the call after the loop. */
-function afterLoop(file: FileFacts, call: Call, only: Expr): readonly TextEdit[] | undefined {
+function moveCallAfterLoop(file: FileFacts, call: Call, only: Expr): readonly TextEdit[] | undefined {
   let loop = parentOf(file, call);
   if (loop?.kind === 'block' && loop.body.at(-1) === call) loop = parentOf(file, loop);
   const fn = loop?.kind === 'clause' ? parentOf(file, loop) : undefined;
@@ -39,34 +41,34 @@ function afterLoop(file: FileFacts, call: Call, only: Expr): readonly TextEdit[]
   const { range } = loop;
   if (usesVariableBoundIn(file, call.args[0] as Expr, range)) return undefined;
   const toMap = loop.kind === 'call' ? [renameCall(loop, 'map')] : [];
-  return [setAll(file, call, loop, codeOf(file, range, [replace(call.range, codeOf(file, only.range)), ...toMap]))];
+  return [setAllNeighboursEdit(file, call, loop, codeOf(file, range, [replace(call.range, codeOf(file, only.range)), ...toMap]))];
 }
 
 /** In a `{:nodeup, node}` clause, builds the neighbour list from all of `Node.list()` instead of from that one node. */
-function ofAllNodes(file: FileFacts, call: Call, only: Expr): readonly TextEdit[] | undefined {
+function useAllConnectedNodes(file: FileFacts, call: Call, only: Expr): readonly TextEdit[] | undefined {
   const node = bindingsUsedIn(file, only).find(({ at }) => tagOf(parentOf(file, at)) === 'nodeup');
   if (!node || statementOf(file, call) !== call) return undefined;
   const isUnused = usesOf(file, node).every(({ range }) => contains(only.range, range));
   const list = `for ${node.name} <- Node.list(), do: ${codeOf(file, only.range)}`;
-  return [...(isUnused ? [insertAt(node.at.range.start, '_')] : []), setAll(file, call, call, list)];
+  return [...(isUnused ? [insertAt(node.at.range.start, '_')] : []), setAllNeighboursEdit(file, call, call, list)];
 }
 
-type ByReplica = ReadonlyMap<string | undefined, readonly Neighbours[]>;
+type CallsByReplica = ReadonlyMap<string | undefined, readonly SetNeighboursCall[]>;
 
 /**
  * Adds this replica to the neighbours of each `missing` one. Returns a suggestion instead of a fix if their list is empty or in another
  * clause, or if a call must be added next to one that is not a statement on its own lines.
  */
-export function mirrorEdits(
+export function mutualNeighbourEdits(
   file: FileFacts,
-  byReplica: ByReplica,
-  { call, crdt }: Neighbours,
+  byReplica: CallsByReplica,
+  { call, crdt }: SetNeighboursCall,
   missing: readonly Expr[],
 ): Pick<Finding, 'fix' | 'suggestions'> {
   const [self, edits, lines] = [codeOf(file, crdt.range), [] as TextEdit[], [] as string[]];
   let isFix = true;
   for (const other of missing) {
-    const theirs = byReplica.get(localReplica(file, other))?.[0];
+    const theirs = byReplica.get(localReplicaId(file, other))?.[0];
     const isNear = !theirs || functionClauseOf(file, theirs.call) === functionClauseOf(file, call);
     if (!isNear && crdt.kind === 'variable') return {};
     isFix &&= isNear && (!theirs || theirs.neighbours?.items[0] !== undefined);

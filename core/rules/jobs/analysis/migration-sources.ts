@@ -1,6 +1,6 @@
 /** Which migrations a call of `Ecto.Migrator.run` runs: those of a repo, of a directory, or a list of modules. */
 
-import { makeupOf } from '../../../analysis/calls/value-composition';
+import { compositionOf } from '../../../analysis/calls/value-composition';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import type { FileSummary } from '../../../analysis/summaries/summary';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
@@ -10,17 +10,17 @@ import type { Call } from '../../../elixir/ir';
 import { makeupInProject } from '../../../project/child-arguments';
 import type { ProjectFacts } from '../../../project/project';
 
-type Selection = (migration: FileSummary) => boolean;
+type MigrationFilter = (migration: FileSummary) => boolean;
 
-const isScript: Selection = ({ path }) => path.endsWith('.exs');
+const isScript: MigrationFilter = ({ path }) => path.endsWith('.exs');
 
 const foldersOf = (path: string): readonly string[] => path.split('/').slice(0, -1);
 
 /** Returns a predicate for the migrations that `run` may run. An undefined `run` means the `Ecto.Migrator` child process. */
-export function migrationsRunBy(file: FileFacts, run: Call | undefined, project: ProjectFacts): Selection {
+export function migrationsRunBy(file: FileFacts, run: Call | undefined, project: ProjectFacts): MigrationFilter {
   const [repo, source] = run?.args ?? [];
-  if (!run || !source || run.args.length < 4) return ofRepo(constantOf(file, repo), project);
-  const { calls, modules, texts } = makeupInProject(project, moduleOf(file, run)?.name, makeupOf(file, [source]));
+  if (!run || !source || run.args.length < 4) return repoMigrationFilter(constantOf(file, repo), project);
+  const { calls, modules, texts } = makeupInProject(project, moduleOf(file, run)?.name, compositionOf(file, [source]));
   const listed = modules.filter((module) =>
     project.code.functionsOf(module).some(({ name, arity }) => arity === 0 && /^(?:change|up)$/.test(name)),
   );
@@ -28,11 +28,13 @@ export function migrationsRunBy(file: FileFacts, run: Call | undefined, project:
   const named = new Set(texts.flatMap((text) => text.split('/')));
   const isNamed = ({ path }: FileSummary): boolean => named.has(foldersOf(path).at(-1) ?? '');
   if (named.size > 0 && project.code.filesWith(['Ecto.Migration']).some(isNamed)) return (each) => isScript(each) && isNamed(each);
-  return named.size === 0 && calls.includes('Ecto.Migrator.migrations_path') ? ofRepo(constantOf(file, repo), project) : isScript;
+  return named.size === 0 && calls.includes('Ecto.Migrator.migrations_path')
+    ? repoMigrationFilter(constantOf(file, repo), project)
+    : isScript;
 }
 
 /** A repo's migrations are in `priv/NAME/migrations`, where NAME is the last part of its module name unless `priv:` is set. */
-function ofRepo(repo: string | undefined, { code, config }: ProjectFacts): Selection {
+function repoMigrationFilter(repo: string | undefined, { code, config }: ProjectFacts): MigrationFilter {
   const folderOf = (module: string): string => snakeCaseOf(lastPart(module));
   const isKnown = repo !== undefined && !config.some(({ keys }) => keys[0] === repo && keys[1] === 'priv');
   const modules = isKnown ? code.filesWith(['Ecto.Repo']).flatMap((file) => file.modules) : [];

@@ -1,6 +1,6 @@
 /** Detects from a project's config and code whether a repo connects through a transaction pooler. */
 
-import { entrySetBy, type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
+import { compositionOf, entrySetBy, mergeCompositions, type ValueComposition } from '../../../analysis/calls/value-composition';
 import { collect, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { isAtom } from '../../../elixir/ir';
 import { addressOptions, listeners, poolerNames, poolerPorts } from '../../../libraries/postgres';
@@ -36,15 +36,15 @@ function listensThrough(project: ProjectFacts, repo: string): boolean {
     });
 }
 
-const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string | undefined; readonly options: Makeup }[] =>
+const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string | undefined; readonly options: ValueComposition }[] =>
   startsIn(file).flatMap(({ module: started, whole: e, args: options }) => {
     if (!listeners.includes(started)) return [];
     const module = moduleOf(file, e);
-    const given = makeupOf(file, options);
+    const given = compositionOf(file, options);
     // Options taken from a callback's state were set elsewhere in the module, so search all its functions.
     const clauses =
       given.isGiven && functionClauseOf(file, e)?.def.name.startsWith('handle_') ? module?.functions.flatMap((def) => def.clauses) : [];
-    const all = merged([given, ...(clauses ?? []).map(({ clause }) => makeupOf(file, [clause.body]))]);
+    const all = mergeCompositions([given, ...(clauses ?? []).map(({ clause }) => compositionOf(file, [clause.body]))]);
     const ownKeys = addressOptions.filter((key) => all.ownKeys.includes(key) && !isBuiltFromRepo(file, key));
     return { within: module?.name, options: { ...all, ownKeys } };
   });
@@ -53,9 +53,9 @@ const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string 
 function isBuiltFromRepo(file: FileFacts, key: string): boolean {
   const values = collect(file.exprs, (e) => {
     const [name, value] = entrySetBy(e);
-    return isAtom(name, key) && value ? makeupOf(file, [value]) : [];
+    return isAtom(name, key) && value ? compositionOf(file, [value]) : [];
   });
-  const readsRepo = ({ atoms, modules }: Makeup): boolean =>
+  const readsRepo = ({ atoms, modules }: ValueComposition): boolean =>
     atoms.includes('hostname') && atoms.includes('port') && modules.some((name) => name.endsWith('Repo'));
   return values.length > 0 && values.every(readsRepo);
 }

@@ -6,7 +6,7 @@ import { keyOf, lookUp, type Value } from '../../../analysis/values/evaluation/v
 import { collect, type FileFacts, findFunction } from '../../../elixir/facts';
 import { descendants, isAtom, keywordPair, keywordValue } from '../../../elixir/ir';
 import { groupsWithExecuting, type Plugin } from '../../../libraries/oban';
-import { bitOf, environmentsOfPath, runsInProduction } from '../../../project/environment';
+import { environmentBit, environmentsOfPath, runsInProduction } from '../../../project/environment';
 import type { ConfigEntry } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
@@ -52,7 +52,7 @@ function blocksForever(unique: Value): boolean {
 }
 
 /** Whether the file applies to the production environment. */
-export const isProduction = (path: string): boolean => (environmentsOfPath(path) & bitOf('prod')) !== 0;
+export const isProduction = (path: string): boolean => (environmentsOfPath(path) & environmentBit('prod')) !== 0;
 
 /** Returns the keyword lists that may configure Oban's plugins in production, whether in `config`, a child spec or a function. */
 export function obanOptionsIn(file: FileFacts): readonly Value[] {
@@ -66,13 +66,19 @@ export function hasCrontab({ value }: ConfigEntry): boolean {
   return [...descendants(value)].some((e) => isAtom(e, 'crontab'));
 }
 
-const units: Readonly<Record<string, number>> = { second: 1_000, minute: 60_000, hour: 3_600_000, day: 86_400_000, week: 604_800_000 };
+const millisecondsPerUnit: Readonly<Record<string, number>> = {
+  second: 1_000,
+  minute: 60_000,
+  hour: 3_600_000,
+  day: 86_400_000,
+  week: 604_800_000,
+};
 
 /** Converts a period, either a number or a tuple such as `{5, :minutes}`, to milliseconds. */
 export function periodOf(value: Value | undefined): number | undefined {
   if (value?.kind === 'number') return value.value;
   const [amount, unit] = value?.kind === 'tuple' ? value.items : [];
-  const size = unit?.kind === 'atom' ? units[unit.value.replace(/s$/, '')] : undefined;
+  const size = unit?.kind === 'atom' ? millisecondsPerUnit[unit.value.replace(/s$/, '')] : undefined;
   return amount?.kind === 'number' && size !== undefined ? amount.value * size : undefined;
 }
 

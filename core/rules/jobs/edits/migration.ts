@@ -5,7 +5,7 @@ import { isAlias, isAtom, keywordValue } from '../../../elixir/ir';
 import { suggestFix } from '../../../lint/edits/code';
 import { addConfigAfter, addSettingAfter, editIn, removeLines } from '../../../lint/edits/lists';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
-import { isBefore, type ProjectFacts } from '../../../project/project';
+import { isDependencyOlderThan, type ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
 function writableReposIn({ modules }: FileFacts) {
@@ -30,7 +30,7 @@ export function migrationLockSuggestions(project: ProjectFacts): readonly Sugges
   const repos = project.code.gather(['Ecto.Repo'], writableReposIn);
   // The advisory lock setting would also apply to any other databases migrated through a dynamic repo.
   const migratesOthers = project.code.filesWith(['dynamic_repo', 'Migrator']).length > 0;
-  if (repos.length === 0 || migratesOthers || isBefore(project, 'ecto_sql', '3.9')) return [];
+  if (repos.length === 0 || migratesOthers || isDependencyOlderThan(project, 'ecto_sql', '3.9')) return [];
   const settings = repos.map(({ name, app, isPostgres }) => (isPostgres && app ? lockSetting(project, app, name) : undefined));
   return suggestFix('Migrate under an advisory lock', ...settings, ...removals);
 }

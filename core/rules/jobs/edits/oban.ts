@@ -17,7 +17,7 @@ function rescueAfter(slowest: number, asTuple = false): string {
 }
 
 /** Suggests adding or enabling Lifeline. `lists` are the `plugins:` settings that may apply in production. */
-export function withLifeline(
+export function lifelineSuggestions(
   project: ProjectFacts,
   settings: readonly ConfigEntry[],
   lists: readonly ConfigEntry[],
@@ -49,7 +49,7 @@ export function withLifeline(
  * Suggests raising `rescue_after`, whose current value is `given`. `options` is the plugin's option list, or its module name if it has no
  * options.
  */
-export function withLaterRescue(file: FileFacts, options: Expr, given: Expr | undefined, slowest: number): readonly Suggestion[] {
+export function laterRescueSuggestions(file: FileFacts, options: Expr, given: Expr | undefined, slowest: number): readonly Suggestion[] {
   const title = 'Raise rescue_after above the longest timeout';
   const period = rescueAfter(slowest, given?.kind === 'tuple');
   if (given) return suggestFix(title, replace(given.range, period));

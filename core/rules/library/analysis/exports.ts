@@ -7,7 +7,7 @@ import table from '../../../libraries/exports.tsv';
 import { packageOf, splitName } from '../../../libraries/functions';
 import { libraries } from '../../../libraries/index';
 import { ambiguous } from '../../../libraries/others';
-import { compareVersions, seriesOf } from '../../../libraries/versions';
+import { compareVersions, releaseSeriesOf } from '../../../libraries/versions';
 import { basisOf, type Coverage, coverageOf, exactVersionOf, isReportable } from '../../../lint/coverage';
 import type { Context } from '../../../lint/rule';
 import { type ProjectFacts, versionOf } from '../../../project/project';
@@ -39,15 +39,15 @@ export interface UnknownFunction {
 }
 
 /** Maps a commonly invented function to advice on what to call instead. */
-export const instead = Object.fromEntries(libraries.flatMap((library) => Object.entries(library.instead ?? {})));
+export const adviceByInventedFunction = Object.fromEntries(libraries.flatMap((library) => Object.entries(library.instead ?? {})));
 
 export const knownModules = [...new Set(table.match(/\t[:A-Z][\w.]*/g))].map((column) => column.trim());
 
-let parsed: ReadonlyMap<string, LibraryModule> | undefined;
+let cachedModules: ReadonlyMap<string, LibraryModule> | undefined;
 
-function modules(): ReadonlyMap<string, LibraryModule> {
-  parsed ??= parse(table);
-  return parsed;
+function libraryModules(): ReadonlyMap<string, LibraryModule> {
+  cachedModules ??= parse(table);
+  return cachedModules;
 }
 
 function parse(text: string): ReadonlyMap<string, LibraryModule> {
@@ -67,16 +67,16 @@ function parse(text: string): ReadonlyMap<string, LibraryModule> {
 /** Returns, in source order, the calls and captures of functions that are missing from every library version the project may use. */
 export function unknownFunctions(file: FileFacts, context: Context): readonly UnknownFunction[] {
   const found: UnknownFunction[] = [];
-  const known = modules();
+  const known = libraryModules();
   const consider = (module: string, library: LibraryModule, at: Call | Capture, arity: number): void => {
-    if (always.test(at.name)) return;
+    if (generatedFunctionPattern.test(at.name)) return;
     if (codeAround(file, context.project).defines(module)) return;
     const { versions, coverage } = versionsIn(context.project, module, library);
-    const exports = merged(versions.map((v) => v.exports));
-    if (versions.length === 0 || exports.get(at.name)?.includes(arity) || isConditional(file, at)) return;
+    const exports = mergeExports(versions.map((v) => v.exports));
+    if (versions.length === 0 || exports.get(at.name)?.includes(arity) || expectsMissingFunction(file, at)) return;
     const candidates = [...exports].flatMap(([name, arities]) => (arities.includes(arity) ? name : []));
     // Another version may have the same function with one more argument.
-    const basis = exports.has(at.name) ? 'absent' : basisOf(at.name, candidates, `${module}.${at.name}` in instead);
+    const basis = exports.has(at.name) ? 'absent' : basisOf(at.name, candidates, `${module}.${at.name}` in adviceByInventedFunction);
     if (!isReportable(coverage, basis)) return;
     found.push({ coverage, at, module, name: at.name, arity, library: library.library, versions: versions.map((v) => v.version), exports });
   };
@@ -91,7 +91,7 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
 }
 
 /** Matches compiler-generated functions, which are never reported. */
-const always = /^(?:__\w+__|module_info|behaviour_info)$/;
+const generatedFunctionPattern = /^(?:__\w+__|module_info|behaviour_info)$/;
 
 /** Returns the listed versions to check against: the project's version, else the nearest, else all. Empty if the table does not apply. */
 function versionsIn(
@@ -110,7 +110,7 @@ function versionsIn(
   if (coverage === 'undescribed' || coverage === 'incompatible') return { versions: versions.slice(-1), coverage };
   const exact = exactVersionOf(project, library);
   const lowest = versionOf(project, library);
-  if (lowest !== undefined && !versions.some((v) => seriesOf(v.version) === seriesOf(lowest))) return none;
+  if (lowest !== undefined && !versions.some((v) => releaseSeriesOf(v.version) === releaseSeriesOf(lowest))) return none;
   if (exact === undefined) return { versions, coverage: 'unlocked' };
   const same = versions.find((v) => exact === v.version || exact.startsWith(`${v.version}.`));
   if (same) return { versions: [same], coverage };
@@ -122,14 +122,14 @@ function versionsIn(
   };
 }
 
-function merged(all: readonly Exports[]): Exports {
+function mergeExports(all: readonly Exports[]): Exports {
   if (all.length === 1 && all[0]) return all[0];
   const aritiesOf = (name: string) => [...new Set(all.flatMap((exports) => exports.get(name) ?? []))].sort((a, b) => a - b);
   return new Map(all.flatMap((exports) => [...exports.keys()]).map((name) => [name, aritiesOf(name)]));
 }
 
 /** Returns the function names that the file tests with `function_exported?`. A computed name appears as `undefined`. */
-const askedFor = onceFor((file: FileFacts) => {
+const exportCheckedNamesIn = onceFor((file: FileFacts) => {
   const questions = callsTo(file, ['?.function_exported?', 'Kernel.function_exported?', ':erlang.function_exported']);
   return new Set(questions.map(({ args: [, name] }) => (name?.kind === 'atom' ? name.value : undefined)));
 });
@@ -137,8 +137,8 @@ const askedFor = onceFor((file: FileFacts) => {
 /**
  * Whether the code expects that the function may be missing: it tests `function_exported?`, rescues the error, or sets `no_warn_undefined`.
  */
-function isConditional(file: FileFacts, at: Call | Capture): boolean {
-  const asked = askedFor(file);
+function expectsMissingFunction(file: FileFacts, at: Call | Capture): boolean {
+  const asked = exportCheckedNamesIn(file);
   if (asked.has(at.name) || asked.has(undefined)) return true;
   const patterns = [...ancestorsOf(file, at)]
     .flatMap((e) => (e.kind === 'try' ? [...e.rescue, ...e.catch] : []))

@@ -61,11 +61,13 @@ export function mutateSuggestions(file: FileFacts, call: Call): readonly Suggest
     [/^(?:clear|reset)\/0$/, 'drop', [`Map.keys(DeltaCrdt.to_map(${target}))`, ...args]],
   ];
   const [, name, rest = []] = equivalents.find(([operation]) => operation.test(`${tag.value}/${given.length}`)) ?? [];
-  return name ? suggestFix(`Call DeltaCrdt.${name}`, returningOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`)) : [];
+  return name
+    ? suggestFix(`Call DeltaCrdt.${name}`, replaceKeepingOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`))
+    : [];
 }
 
 /** Replaces a call that is expected to return `:ok` with `code`, which returns the CRDT. Adds an explicit `:ok` where needed. */
-function returningOk(file: FileFacts, call: Call, code: string): TextEdit | undefined {
+function replaceKeepingOk(file: FileFacts, call: Call, code: string): TextEdit | undefined {
   const parent = parentOf(file, call);
   const replaced = parent?.kind === 'match' && isAtom(parent.pattern, 'ok') ? parent : call;
   if (statementOf(file, replaced) === replaced) {
@@ -82,7 +84,7 @@ export function dropOkSuggestions(file: FileFacts, call: Call, ok: Expr): readon
   const code = codeOf(file, call.range);
   let edit: TextEdit | undefined;
   if (holder?.kind === 'arrow') edit = replace(ok.range, '_crdt');
-  else if (holder?.kind === 'match' && holder.value === call) edit = returningOk(file, call, code);
+  else if (holder?.kind === 'match' && holder.value === call) edit = replaceKeepingOk(file, call, code);
   else if (holder?.kind === 'clause' && branch?.kind === 'case' && branch.subject === call && statementOf(file, branch) === branch)
     edit = replaceCode(file, branch.range, `${code}\n${codeOf(file, holder.body.range).trim()}`);
   return suggestFix({ title: 'Remove the match on :ok', caveat: 'The call exits on failure.' }, edit);

@@ -8,7 +8,7 @@ import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import type { Suggestion } from '../../../lint/rule';
 
-export function* rewrittenCalls(file: FileFacts, call: Call, timed: boolean, hasFix: boolean): Iterable<Suggestion> {
+export function* systemArgumentSuggestions(file: FileFacts, call: Call, timed: boolean, hasFix: boolean): Iterable<Suggestion> {
   if (call.applied || (timed && leavesUnusedVariable(file, call.args[3] as Expr))) return;
   const args = call.args.slice(0, timed ? 3 : undefined).map((arg) => codeOf(file, arg.range));
   const callWith = (all: readonly string[]) => [replaceCode(file, call.range, `${textOf(file, call.callee)}(:default, ${all.join(', ')})`)];

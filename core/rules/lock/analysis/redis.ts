@@ -13,7 +13,7 @@ export interface RedisCommand {
   readonly rest: readonly Expr[];
 }
 
-const verbs: ReadonlySet<string> = new Set([
+const knownCommandNames: ReadonlySet<string> = new Set([
   'GET',
   'EXISTS',
   'WATCH',
@@ -38,11 +38,11 @@ function commandOf(list: Expr): readonly RedisCommand[] {
   if (list.kind !== 'list') return [];
   const verb = stringValue(list.items[0])?.toUpperCase();
   const [, key, ...rest] = list.items;
-  return verb !== undefined && key && verbs.has(verb) ? [{ list, verb, key, rest }] : [];
+  return verb !== undefined && key && knownCommandNames.has(verb) ? [{ list, verb, key, rest }] : [];
 }
 
 /** Whether a command sets its key only when it does not exist. */
-export function setsOnce({ verb, rest }: RedisCommand): boolean {
+export function setsIfAbsent({ verb, rest }: RedisCommand): boolean {
   return verb === 'SETNX' || (verb === 'SET' && rest.some((e) => optionOf(e) === 'NX'));
 }
 

@@ -4,12 +4,12 @@ import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
 import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isProcess, moduleOf, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
-import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
+import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addCaseClause, caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
-import { mayBeDeleted } from './requester';
+import { mayHaveDelLock } from './requester';
 
 /**
  * Suggests a release for a `set_lock` that a `case` or `if` tests. Empty if the success branch only logs or returns, since the work is then
@@ -38,7 +38,7 @@ function withRelease(file: FileFacts, { args: [id, nodes] }: Call, work: readonl
 /** Whether the lock may be released by a `del_lock`, or by the exit of a process that holds it for its lifetime. */
 export function isReleasedElsewhere(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, call);
-  return mayBeDeleted(file, call, project) || !module || isProcess(module);
+  return mayHaveDelLock(file, call, project) || !module || isProcess(module);
 }
 
 /** Suggests handling a failure to acquire the lock. `logged` is the existing branch that only logs the failure, if any. */
@@ -64,10 +64,13 @@ export function refusalSuggestions(
   const needsRelease = call.name === 'set_lock' && !isReleasedElsewhere(file, call, project);
   const work = (needsRelease && withRelease(file, call, statementsAfter(file, statement), rest.code)) || rest.code;
   if (!logged)
-    return suggestTemplate(title, replaceCode(file, rest.range, caseOn(file, call, [clauseOf(refusal, failure), clauseOf(success, work)])));
+    return suggestTemplate(
+      title,
+      replaceCode(file, rest.range, caseOn(file, call, [clauseCode(refusal, failure), clauseCode(success, work)])),
+    );
   // Rewrite only `unless lock, do: log` and equivalent one-branch forms.
   const isOnlyBranch = statement.kind === 'if' && (!statement.consequent || !statement.alternative);
   if (!isOnlyBranch || losesComment(file, statement.range, [logged.range])) return [];
-  const clauses = [clauseOf('true', work), clauseOf('false', `${codeOf(file, logged.range)}\n${failure}`)];
+  const clauses = [clauseCode('true', work), clauseCode('false', `${codeOf(file, logged.range)}\n${failure}`)];
   return suggestTemplate('Do the work only with the lock', replaceCode(file, rest.range, caseOn(file, call, clauses)));
 }

@@ -4,17 +4,17 @@ import { statementOf, usesOfValue } from '../../../analysis/values/result-branch
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { descendants, type Expr, isUnderscored, isVariable } from '../../../elixir/ir';
 import { appendItem, isSigil, replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
+import { clauseCode, codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { type OpenValue, openValue } from '../../../lint/edits/settings';
+import { type PlaceholderValue, placeholderValue } from '../../../lint/edits/settings';
 import { caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 import { expires, type RedisCommand } from '../analysis/redis';
 
-const openTtl = (file: FileFacts, project: ProjectFacts | undefined): OpenValue =>
-  openValue(file, project, 'lock_ttl', 'a TTL in milliseconds that is longer than the work');
+const ttlPlaceholder = (file: FileFacts, project: ProjectFacts | undefined): PlaceholderValue =>
+  placeholderValue(file, project, 'lock_ttl', 'a TTL in milliseconds that is longer than the work');
 
 /** Appends arguments to a command, one per line if the list is laid out that way. */
 function appendItems(file: FileFacts, { list }: RedisCommand, items: readonly string[]): TextEdit | undefined {
@@ -23,7 +23,7 @@ function appendItems(file: FileFacts, { list }: RedisCommand, items: readonly st
 }
 
 export function expirySuggestions(file: FileFacts, lock: RedisCommand, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const ttl = openTtl(file, project);
+  const ttl = ttlPlaceholder(file, project);
   const title = { title: 'Add a TTL to the lock', caveat: ttl.request };
   if (lock.verb === 'SET') return suggestTemplate(title, appendItems(file, lock, ['"PX"', ttl.code]));
   // `SET … NX` returns "OK" or nil where `SETNX` returns 1 or 0, so every check of the reply must be found and updated.
@@ -44,8 +44,8 @@ export function expirySuggestions(file: FileFacts, lock: RedisCommand, project: 
 }
 
 /** Suggests adding `NX` to a `SET` that follows a `GET`, and checking the reply. Supports `Redix.command` and `Redix.command!`. */
-export function setOnceSuggestions(file: FileFacts, write: RedisCommand, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const ttl = expires(file, write) ? undefined : openTtl(file, project);
+export function setIfAbsentSuggestions(file: FileFacts, write: RedisCommand, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const ttl = expires(file, write) ? undefined : ttlPlaceholder(file, project);
   const call = parentOf(file, write.list);
   const added = appendItems(file, write, ttl ? ['"NX"', '"PX"', ttl.code] : ['"NX"']);
   if (call?.kind !== 'call' || call.module !== 'Redix' || !/^command!?$/.test(call.name) || !added || statementOf(file, call) !== call)
@@ -53,9 +53,11 @@ export function setOnceSuggestions(file: FileFacts, write: RedisCommand, project
   const rest = restOfBlock(file, call);
   const reply = (value: string) => (call.name === 'command' ? `{:ok, ${value}}` : value);
   const clauses = [
-    clauseOf(reply('"OK"'), rest.code || reply('"OK"')),
-    clauseOf(reply('nil'), failureAt(file, call, ':locked', 'Could not acquire the lock')),
-    ...(call.name === 'command' ? [clauseOf('{:error, reason}', failureAt(file, call, 'reason', 'Redis failed: #{inspect(reason)}'))] : []),
+    clauseCode(reply('"OK"'), rest.code || reply('"OK"')),
+    clauseCode(reply('nil'), failureAt(file, call, ':locked', 'Could not acquire the lock')),
+    ...(call.name === 'command'
+      ? [clauseCode('{:error, reason}', failureAt(file, call, 'reason', 'Redis failed: #{inspect(reason)}'))]
+      : []),
   ];
   const code = caseOn(file, call, clauses, [added]);
   return suggestTemplate({ title: 'Take the lock with NX', caveat: ttl?.request }, replaceCode(file, rest.range, code));

@@ -3,8 +3,8 @@
 import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { hasRealRequester } from '../../../analysis/values/lock-arguments';
-import { overlap, type Shape } from '../../../analysis/values/pattern-matching';
+import { mayHaveDistinctRequester } from '../../../analysis/values/lock-arguments';
+import { type Shape, shapesOverlap } from '../../../analysis/values/pattern-matching';
 import { callsTo, enclosing, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, type Tuple, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -23,30 +23,30 @@ export function requesterFix(file: FileFacts, pair: Tuple, project: ProjectFacts
   const written = textOf(file, pair.range);
   const resource = resourceOf(file, pair);
   const edits: TextEdit[] = [];
-  for (const { name, args } of callsTo(file, locking)) {
+  for (const { name, args } of callsTo(file, globalLockFunctions)) {
     const [id] = args;
     const other = id && definitionOf(file, id);
     if (other?.kind !== 'tuple' || textOf(file, other.range) !== written) {
-      if (overlap(resourceOf(file, other), resource)) return undefined;
+      if (shapesOverlap(resourceOf(file, other), resource)) return undefined;
       continue;
     }
     const isOwn = id === other || isOnlyUse(file, id);
     if (name !== 'trans' || args.length > 3 || !isOwn) return undefined;
     edits.push(replace(other.range, `{${written}, self()}`));
   }
-  if (lockedElsewhere(file, project).some((other) => overlap(other, resource))) return undefined;
+  if (resourcesLockedElsewhere(file, project).some((other) => shapesOverlap(other, resource))) return undefined;
   return { title: 'Use self() as the requester', edits };
 }
 
 /** Suggests the edit of `requesterFix` for cases where callers may have to adapt. Empty if other code locks the same resource. */
 export function requesterSuggestions(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined): readonly Suggestion[] {
   const resource = resourceOf(file, pair);
-  const isSame = (other: Shape) => other !== undefined && overlap(other, resource);
-  const users = callsTo(file, locking).flatMap((call) => {
+  const isSame = (other: Shape) => other !== undefined && shapesOverlap(other, resource);
+  const users = callsTo(file, globalLockFunctions).flatMap((call) => {
     const [id] = call.args;
     return id && isSame(resourceOf(file, id)) ? { call, id } : [];
   });
-  if (users.some(({ call }) => hasRealRequester(file, call)) || lockedElsewhere(file, project).some(isSame)) return [];
+  if (users.some(({ call }) => mayHaveDistinctRequester(file, call)) || resourcesLockedElsewhere(file, project).some(isSame)) return [];
   // Only the requester can release the lock, so each release must run in the process that took it.
   const processOf = (call: Call) => {
     const own = functionClauseOf(file, call);
@@ -61,12 +61,13 @@ export function requesterSuggestions(file: FileFacts, pair: Tuple, project: Proj
   return suggestFix({ title: 'Use self() as the requester', caveat }, ...edits);
 }
 
-const locking = [':global.trans', ':global.set_lock', ':global.del_lock'];
+const globalLockFunctions = [':global.trans', ':global.set_lock', ':global.del_lock'];
 
-const locksIn = (file: FileFacts) => callsTo(file, locking).map(({ args: [id] }) => ({ path: file.path, resource: resourceOf(file, id) }));
+const locksIn = (file: FileFacts) =>
+  callsTo(file, globalLockFunctions).map(({ args: [id] }) => ({ path: file.path, resource: resourceOf(file, id) }));
 
-const lockedElsewhere = (file: FileFacts, project: ProjectFacts | undefined): readonly Shape[] =>
-  locking
+const resourcesLockedElsewhere = (file: FileFacts, project: ProjectFacts | undefined): readonly Shape[] =>
+  globalLockFunctions
     .flatMap((name) => project?.code.gatherCalling(name, locksIn) ?? [])
     .filter(({ path }) => path !== file.path)
     .map(({ resource }) => resource);
@@ -88,9 +89,9 @@ const releasesIn = onceFor((file: FileFacts): readonly Shape[] =>
 /**
  * Whether a `del_lock` may release the resource of this `set_lock`. A `del_lock` in a file that does not parse may release any resource.
  */
-export function mayBeDeleted(file: FileFacts, { args: [id] }: Call, project: ProjectFacts | undefined): boolean {
+export function mayHaveDelLock(file: FileFacts, { args: [id] }: Call, project: ProjectFacts | undefined): boolean {
   const released = [...releasesIn(file), ...(project?.code.gatherCalling(':global.del_lock', releasesIn) ?? [])];
   if (released.length === 0) return project?.code.mayCall(':global.del_lock') === true;
   const locked = resourceOf(file, id);
-  return released.some((resource) => overlap(resource, locked));
+  return released.some((resource) => shapesOverlap(resource, locked));
 }

@@ -9,7 +9,7 @@ import type { Call, Expr } from '../../../elixir/ir';
  * Returns the indexes of the columns set independently of the read, provided that all others are copied unchanged. Undefined if a column is
  * computed from the old row, or the new row cannot be analysed.
  */
-export function columnsSet(file: FileFacts, row: Expr, read: Call): readonly number[] | undefined {
+export function independentlySetColumns(file: FileFacts, row: Expr, read: Call): readonly number[] | undefined {
   const set = new Set<number>();
   let at = definitionOf(file, row);
   // A helper gets the old row as a parameter, so `dependsOn` cannot tell which columns it computes from that.

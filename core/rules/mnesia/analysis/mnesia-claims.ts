@@ -1,7 +1,7 @@
 /** Finds claims: a row is written because a dirty read found it missing or free, and callers that find it taken are refused. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
-import type { Site } from '../../../analysis/stores/helper-calls';
+import type { OperationSite } from '../../../analysis/stores/helper-calls';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { boundTo } from '../../../analysis/values/bindings';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
@@ -9,11 +9,11 @@ import { branchesOf, dependenciesOf, dependsOn, precedes, resultsOf } from '../.
 import { clockOf } from '../../../analysis/values/known-functions';
 import { clauseMatches } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
-import { collect, type FileFacts, functionClauseOf, stepsUpFrom } from '../../../elixir/facts';
+import { ancestorPairsOf, collect, type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Clause, calledName, callsBelow, type Expr, isEmptyList, tupleItems } from '../../../elixir/ir';
 import { isDirty, type RowUpdate, rowReads, rowWrites, sameTerm, transactionAround, updateOf } from './mnesia';
 
-export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
+export function rowClaimsIn(code: Code, file: FileFacts): readonly RowUpdate[] {
   const reads = rowReads(file);
   return collect(reads.size > 0 ? rowWrites(file) : [], (write) => {
     const { items, record, call } = write;
@@ -31,10 +31,10 @@ export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
   });
 }
 
-function isClaim(code: Code, file: FileFacts, read: Site, write: Site, items: readonly Expr[]): boolean {
+function isClaim(code: Code, file: FileFacts, read: OperationSite, write: OperationSite, items: readonly Expr[]): boolean {
   const writes = (e: Expr): boolean => callsBelow(e).some(({ name }) => name === write.call.name);
-  for (const [branch, within] of stepsUpFrom(file, write.call)) {
-    const [ifMissing, ifFound] = ['[]', '[_]'].map((rows) => isTaken(branch, within, (e) => knownOf(file, read, rows, e)));
+  for (const [branch, within] of ancestorPairsOf(file, write.call)) {
+    const [ifMissing, ifFound] = ['[]', '[_]'].map((rows) => isBranchTaken(branch, within, (e) => evaluateAbstractly(file, read, rows, e)));
     const needsMissing = ifFound === false ? ifMissing !== false : ifMissing === true && ifFound === undefined;
     if (!needsMissing && !takesFreeRow(file, read, branch, within, items)) continue;
     const body = within.kind === 'clause' ? within.body : branch.kind === 'with' ? branch.body : within;
@@ -56,7 +56,7 @@ function isClaim(code: Code, file: FileFacts, read: Site, write: Site, items: re
     const refuses = (e: Expr): boolean => {
       const tag = atomOrTagOf(e);
       if (tag === undefined) return calledName(e) === 'Kernel.raise';
-      return isResultUsed(file, branch) && !shrugs.test(tag) && !won.some((each) => atomOrTagOf(each) === tag);
+      return isResultUsed(file, branch) && !noOpResultTags.test(tag) && !won.some((each) => atomOrTagOf(each) === tag);
     };
     // Require a row that varies by caller. If all callers write the same row, they are only seeding data.
     return (
@@ -68,10 +68,10 @@ function isClaim(code: Code, file: FileFacts, read: Site, write: Site, items: re
 }
 
 /** Matches result atoms that mean "nothing to do" rather than a refusal. */
-const shrugs = /^(?:ok|nil|noop|skip(?:ped)?|ignored?|exists|unchanged)$/;
+const noOpResultTags = /^(?:ok|nil|noop|skip(?:ped)?|ignored?|exists|unchanged)$/;
 
 /** Whether the clause matches an atom in a column and overwrites it, as in `[{:seat, id, nil}] -> write({:seat, id, user})`. */
-function takesFreeRow(file: FileFacts, read: Site, branch: Expr, within: Expr, items: readonly Expr[]): boolean {
+function takesFreeRow(file: FileFacts, read: OperationSite, branch: Expr, within: Expr, items: readonly Expr[]): boolean {
   const isOnRead = branch.kind === 'case' && (boundTo(file, branch.subject) ?? branch.subject) === read.operation;
   const [pattern] = isOnRead && within.kind === 'clause' ? within.patterns : [];
   const columns = tupleItems(pattern?.kind === 'list' ? pattern.items[0] : undefined);
@@ -82,21 +82,21 @@ function takesFreeRow(file: FileFacts, read: Site, branch: Expr, within: Expr, i
  * An abstract value: `[]`, `[_]` (a non-empty list), an atom, `{tag` (a tagged tuple), a number, or `?` (any truthy value). Undefined means
  * unknown.
  */
-type Known = string | undefined;
+type AbstractValue = string | undefined;
 
-const truthOf = (value: Known): boolean | undefined => (value === undefined ? undefined : value !== 'nil' && value !== 'false');
+const truthOf = (value: AbstractValue): boolean | undefined => (value === undefined ? undefined : value !== 'nil' && value !== 'false');
 
-const knownFrom = (truth: boolean | undefined): Known => (truth === undefined ? undefined : String(truth));
+const abstractBoolean = (truth: boolean | undefined): AbstractValue => (truth === undefined ? undefined : String(truth));
 
-function literalOf(e: Expr): Known {
+function literalOf(e: Expr): AbstractValue {
   if (e.kind === 'atom' || e.kind === 'integer') return String(e.value);
   if (e.kind === 'list') return isEmptyList(e) ? '[]' : '[_]';
   return e.kind === 'tuple' ? `{${atomOrTagOf(e)}` : undefined;
 }
 
 /** Evaluates `e` abstractly, assuming that the read returns `rows`. */
-function knownOf(file: FileFacts, read: Site, rows: Known, e: Expr | undefined): Known {
-  const of = (part: Expr | undefined): Known => knownOf(file, read, rows, part);
+function evaluateAbstractly(file: FileFacts, read: OperationSite, rows: AbstractValue, e: Expr | undefined): AbstractValue {
+  const of = (part: Expr | undefined): AbstractValue => evaluateAbstractly(file, read, rows, part);
   if (e === read.operation) return rows;
   if (e === read.call) return of(functionClauseOf(file, read.operation)?.clause.body);
   switch (e?.kind) {
@@ -105,19 +105,21 @@ function knownOf(file: FileFacts, read: Site, rows: Known, e: Expr | undefined):
     case 'block':
       return of(e.body.at(-1));
     case 'unary':
-      return /^(?:not|!)$/.test(e.operator) ? knownFrom(negation(truthOf(of(e.operand)))) : undefined;
+      return /^(?:not|!)$/.test(e.operator) ? abstractBoolean(negation(truthOf(of(e.operand)))) : undefined;
     case 'case':
       return of(e.clauses.find((clause) => matches(clause, of(e.subject)) !== false && of(e.subject) !== undefined)?.body);
     case 'binary': {
       const [left, right] = [of(e.left), of(e.right)];
       if (/^(?:and|&&)$/.test(e.operator)) return [left, right].map(truthOf).includes(false) ? 'false' : left && right;
       if (/^(?:or|\|\|)$/.test(e.operator)) return [left, right].map(truthOf).includes(true) ? 'true' : left && right;
-      return left && right && /^(?:[!=]==?|>)$/.test(e.operator) ? knownFrom((left === right) === e.operator.startsWith('=')) : undefined;
+      return left && right && /^(?:[!=]==?|>)$/.test(e.operator)
+        ? abstractBoolean((left === right) === e.operator.startsWith('='))
+        : undefined;
     }
     case 'call': {
       const [first, second] = e.args;
-      if (e.name === 'match?') return first && knownFrom(matches({ patterns: [first] }, of(second)));
-      const [ifEmpty, otherwise] = questions[calledName(e)] ?? [];
+      if (e.name === 'match?') return first && abstractBoolean(matches({ patterns: [first] }, of(second)));
+      const [ifEmpty, otherwise] = emptinessTestResults[calledName(e)] ?? [];
       const value = ifEmpty && !second ? of(first) : undefined;
       return value && (value === '[]' || value === 'nil' ? ifEmpty : otherwise);
     }
@@ -127,7 +129,7 @@ function knownOf(file: FileFacts, read: Site, rows: Known, e: Expr | undefined):
 }
 
 /** For each function: its result for `[]` or `nil`, then its result for any other argument. */
-const questions: Readonly<Record<string, readonly [string, string]>> = {
+const emptinessTestResults: Readonly<Record<string, readonly [string, string]>> = {
   'Enum.empty?': ['true', 'false'],
   'Enum.any?': ['false', 'true'],
   'Kernel.is_nil': ['true', 'false'],
@@ -137,11 +139,11 @@ const questions: Readonly<Record<string, readonly [string, string]>> = {
 
 const negation = (truth: boolean | undefined): boolean | undefined => (truth === undefined ? undefined : !truth);
 
-const matches = ({ patterns, guard }: Pick<Clause, 'patterns' | 'guard'>, value: Known): boolean | undefined =>
+const matches = ({ patterns, guard }: Pick<Clause, 'patterns' | 'guard'>, value: AbstractValue): boolean | undefined =>
   value === undefined ? undefined : clauseMatches({ patterns }, value, literalOf) && (guard ? undefined : true);
 
 /** Whether the part `within` of `branch` runs when expressions are evaluated with `of`. Undefined if unknown. */
-function isTaken(branch: Expr, within: Expr, of: (e: Expr | undefined) => Known): boolean | undefined {
+function isBranchTaken(branch: Expr, within: Expr, of: (e: Expr | undefined) => AbstractValue): boolean | undefined {
   if (branch.kind === 'if' && within !== branch.condition)
     return within === branch.consequent ? truthOf(of(branch.condition)) : negation(truthOf(of(branch.condition)));
   if (branch.kind === 'with' && within.kind !== 'clause') {

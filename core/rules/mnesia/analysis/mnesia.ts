@@ -1,15 +1,15 @@
-import { type Site, sitesOf } from '../../../analysis/stores/helper-calls';
+import { type OperationSite, operationSitesOf } from '../../../analysis/stores/helper-calls';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { boundTo } from '../../../analysis/values/bindings';
 import { definitionOf, dependsOn, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { isExempt } from '../../../analysis/values/lock-arguments';
+import { isExemptByArgument } from '../../../analysis/values/lock-arguments';
 import { ancestorsOf, callsTo, collect, type FileFacts, onceFor } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, type Pair, tupleItems } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
+import { hasAnyEffect } from '../../../libraries/functions';
 import { copyTypes, dirtyActivities, healers, tableCreations } from '../../../libraries/mnesia';
 import type { ProjectFacts } from '../../../project/project';
-import { columnsSet, isColumn } from './columns';
+import { independentlySetColumns, isColumn } from './columns';
 
 export interface MnesiaTable {
   /** The call of `:mnesia.create_table/2` or `Memento.Table.create/2`. */
@@ -45,7 +45,7 @@ export const optionOf = ({ options }: MnesiaTable, name: string): Expr | undefin
   entriesOf(options).find(({ key }) => isAtom(key, name))?.value;
 
 /** Whether the table has the option, with a value not known to be `false` or `nil`. */
-export function isOn(file: FileFacts, table: MnesiaTable, option: string): boolean {
+export function isOptionEnabled(file: FileFacts, table: MnesiaTable, option: string): boolean {
   const value = optionOf(table, option);
   return value !== undefined && !/^:(?:false|nil)$/.test(constantOf(file, value) ?? '');
 }
@@ -78,13 +78,13 @@ export interface RowUpdate {
   readonly helped: readonly Call[];
 }
 
-export interface RowRead extends Site {
+export interface RowRead extends OperationSite {
   readonly table: Expr | undefined;
   /** Undefined for a lookup by index or pattern. */
   readonly key: Expr | undefined;
 }
 
-interface RowWrite extends Site {
+interface RowWrite extends OperationSite {
   readonly record: Expr;
   /** The elements of the record if it is a tuple literal, otherwise empty. */
   readonly items: readonly Expr[];
@@ -97,7 +97,7 @@ const readsByValue = [':mnesia.dirty_index_read/3', ':mnesia.dirty_match_object/
 
 /** Returns the file's row reads, keyed by the Mnesia call or by the call of the helper that wraps it. */
 export const rowReads = onceFor((file: FileFacts): ReadonlyMap<Expr, RowRead> => {
-  const sites = callsTo(file, [...readsByKey, ...readsByValue]).flatMap((call) => sitesOf(file, call));
+  const sites = callsTo(file, [...readsByKey, ...readsByValue]).flatMap((call) => operationSitesOf(file, call));
   return new Map(
     sites.map((site) => {
       const args = site.operation.args.map(site.given);
@@ -116,7 +116,7 @@ export const rowWrites = (file: FileFacts): readonly RowWrite[] =>
     const written = operation.args[operation.args.length === 1 ? 0 : 1];
     const transaction = isDirty(file, operation) ? undefined : transactionAround(file, operation);
     if (!written || (transaction && readingTransactions(file).has(transaction))) return [];
-    return sitesOf(file, operation).map((site) => {
+    return operationSitesOf(file, operation).map((site) => {
       const record = site.given(written);
       return { ...site, record, items: tupleItems(definitionOf(file, record)).map(site.given), transaction };
     });
@@ -143,7 +143,9 @@ export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
       transaction && call === operation ? transaction !== transactionAround(file, call) : isDirty(file, operation);
     const inputs = [...reachedFrom([record, ...items], (e) => inputsOf(file, e))].flatMap((e) => reads.get(e) ?? []);
     const read = inputs.find((each) => precedes(file, each.call, write.call) && isUnguarded(each) && changesRow(file, each, write));
-    return read ? { ...updateOf(read, write), sets: read.call === read.operation ? columnsSet(file, record, read.call) : undefined } : [];
+    return read
+      ? { ...updateOf(read, write), sets: read.call === read.operation ? independentlySetColumns(file, record, read.call) : undefined }
+      : [];
   });
 }
 
@@ -151,7 +153,7 @@ export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
  * Whether this update cannot undo other updates of the table: its new values do not depend on the read, and no other update sets a column
  * that it copies.
  */
-export function isAlone(file: FileFacts, { write, sets, table }: RowUpdate, updates: readonly RowUpdate[]): boolean {
+export function cannotUndoOtherUpdates(file: FileFacts, { write, sets, table }: RowUpdate, updates: readonly RowUpdate[]): boolean {
   const undone = updates.filter((other) => other.write !== write && !other.sets?.every((column) => sets?.includes(column)));
   return sets !== undefined && !undone.some((other) => !table || !other.table || sameTerm(file, table, other.table));
 }
@@ -161,7 +163,7 @@ function changesRow(file: FileFacts, read: RowRead, { operation, record, items, 
   const [table, key, ...values] = items;
   const named = operation.args.length > 1 ? operation.args.map(given)[0] : table;
   if (named && !(read.table && sameTerm(file, named, read.table))) return false;
-  if (isMadeFrom(file, boundTo(file, record) ?? record, read.call)) return true;
+  if (isModifiedRow(file, boundTo(file, record) ?? record, read.call)) return true;
   // The key may also be taken from the row itself: `[{:accounts, id, balance}] = :mnesia.dirty_read(…)`.
   const isSameKey = key && ((read.key && sameTerm(file, read.key, key)) || (isColumn(file, key, 1) && dependsOn(file, key, read.call)));
   return isSameKey === true && values.some((value) => dependsOn(file, value, read.call));
@@ -171,7 +173,7 @@ function changesRow(file: FileFacts, read: RowRead, { operation, record, items, 
  * Whether `value` is a call that modifies the row that was read, such as `put_elem(row, 2, value)` or `account(row, balance: 0)`. Changing
  * the key makes it a different row.
  */
-function isMadeFrom(file: FileFacts, value: Expr, read: Call): boolean {
+function isModifiedRow(file: FileFacts, value: Expr, read: Call): boolean {
   if (value.kind !== 'call' || value.args[0] === undefined || !dependsOn(file, value.args[0], read)) return false;
   for (let at: Expr = value; at.kind === 'call' && at.name === 'put_elem' && at.args[0]; at = definitionOf(file, at.args[0])) {
     const [, index] = at.args;
@@ -186,10 +188,10 @@ export function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {
 
 /** Returns the enclosing transaction call. Unlike the names in a summary, the call distinguishes two transactions. */
 export const transactionAround = (file: FileFacts, e: Expr): Call | undefined =>
-  callsAround(file, e).find((call) => doesAny(call, 'isolates') && !isExempt(call));
+  callsAround(file, e).find((call) => hasAnyEffect(call, 'isolates') && !isExemptByArgument(call));
 
 export const dirtyActivityAround = (file: FileFacts, e: Expr): Call | undefined =>
-  callsAround(file, e).find((call) => call.module === ':mnesia' && (isExempt(call) || dirtyActivities.includes(call.name)));
+  callsAround(file, e).find((call) => call.module === ':mnesia' && (isExemptByArgument(call) || dirtyActivities.includes(call.name)));
 
 const readingTransactions = onceFor(
   (file: FileFacts) => new Set(callsTo(file, [':mnesia.read', ':mnesia.wread']).map((call) => transactionAround(file, call))),

@@ -8,7 +8,7 @@ import type { Call, Expr } from '../../../elixir/ir';
 import { appendItem, replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { configuredNodes, nodesSetting, openValue, withSetting } from '../../../lint/edits/settings';
+import { configuredNodes, nodesSetting, placeholderValue, withSetting } from '../../../lint/edits/settings';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -16,19 +16,19 @@ import { replaceableNodeList } from '../../../project/usage/node-lists';
 import type { Range, TextEdit } from '../../../text/positions';
 import { type MnesiaTable, optionOf } from '../analysis/mnesia';
 
-const needsThreeReplicas = 'Give the table at least three replicas, or one failure stops all writes.';
+const threeReplicasCaveat = 'Give the table at least three replicas, or one failure stops all writes.';
 
-const setting = nodesSetting('mnesia_nodes');
+const mnesiaNodesSetting = nodesSetting('mnesia_nodes');
 
 function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): TextEdit | undefined {
   const visible = replaceableNodeList(file, nodes);
-  const configured = configuredNodes(file, project, setting.key);
+  const configured = configuredNodes(file, project, mnesiaNodesSetting.key);
   return visible && configured ? replace(visible.range, configured) : undefined;
 }
 
 /** Suggests `majority: true` for all the tables in one edit, because the rule reports only a project's first table. */
 export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tables: readonly MnesiaTable[]): readonly Suggestion[] {
-  const majority = unique(
+  const majority = uniqueEdits(
     tables.flatMap((table) => {
       const [{ options }, off] = [table, optionOf(table, 'majority')];
       if (off) return replace(off.range, 'true');
@@ -40,9 +40,9 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
   );
   if (majority.length === 0) return [];
   const copies = tables.flatMap((table) => table.copies.map(({ value }) => value));
-  const thirdNode = openValue(file, project, 'third_mnesia_node', 'the name of the third node');
+  const thirdNode = placeholderValue(file, project, 'third_mnesia_node', 'the name of the third node');
   // With two replicas a majority needs both, so one node going down would stop all writes.
-  const third = unique(
+  const third = uniqueEdits(
     tables.flatMap(({ copies: [only, more] }) => {
       const nodes = only && !more ? definitionOf(file, only.value) : undefined;
       return (nodes?.kind === 'list' && nodes.items.length === 2 && appendItem(file, nodes, thirdNode.code)) || [];
@@ -55,15 +55,15 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
   const remaining = hasDirtyWrites
     ? 'Move the dirty writes into transactions: they skip the check.'
     : 'A table that exists already needs `:mnesia.change_table_majority/2`.';
-  const caveat = hasThreeReplicas ? remaining : `${needsThreeReplicas} ${remaining}`;
-  const configured = unique(copies.flatMap((nodes) => useConfiguredNodes(file, project, nodes) ?? []));
+  const caveat = hasThreeReplicas ? remaining : `${threeReplicasCaveat} ${remaining}`;
+  const configured = uniqueEdits(copies.flatMap((nodes) => useConfiguredNodes(file, project, nodes) ?? []));
   // Replicas must not come from the visible nodes: a node that boots alone would be its own majority.
   if (configured.length === 0)
     return copies.some((nodes) => replaceableNodeList(file, nodes))
       ? []
       : [{ title: 'Pass majority: true', caveat, class: hasThreeReplicas && !hasDirtyWrites ? 'fix' : 'template', edits: majority }];
   const label = { title: 'Require a majority of the configured nodes', caveat: `Set the same list on every node. ${caveat}` };
-  return withSetting(file, project, setting, suggestTemplate(label, ...configured, ...majority));
+  return withSetting(file, project, mnesiaNodesSetting, suggestTemplate(label, ...configured, ...majority));
 }
 
 function listedNodes(file: FileFacts, nodes: Expr): readonly Expr[] {
@@ -81,14 +81,16 @@ export function changeMajoritySuggestions(file: FileFacts, callee: Range): reado
   return suggestTemplate(
     {
       title: 'Require a majority for writes to the table',
-      caveat: needsThreeReplicas,
+      caveat: threeReplicasCaveat,
     },
     insertBefore(file, call, code),
   );
 }
 
 /** Removes duplicate edits, which occur when tables share an option list or node list. */
-const unique = (edits: readonly TextEdit[]): readonly TextEdit[] => [...new Map(edits.map((edit) => [edit.range.start, edit])).values()];
+const uniqueEdits = (edits: readonly TextEdit[]): readonly TextEdit[] => [
+  ...new Map(edits.map((edit) => [edit.range.start, edit])).values(),
+];
 
 /**
  * Suggests stopping Mnesia while the schema is created. Moving the start call would not be enough: as a dependency, Mnesia starts before

@@ -1,19 +1,19 @@
 /** Puts the read and the write of a row into one transaction, with a write lock. */
 
-import { findIn } from '../../../analysis/calls/call-graph';
-import { isPureCall, lastingEffects } from '../../../analysis/stores/backing';
+import { findInExpr } from '../../../analysis/calls/call-graph';
+import { isPureCall, lastingEffectSearch } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedOutside, usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { calledFunction, onlyCallOf, precedes } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isStatement, statementOf } from '../../../analysis/values/result-branches';
-import { asOperand, filled, parameterSlots, templateOf } from '../../../analysis/values/templates';
+import { asOperand, fillTemplate, parameterSlots, templateOf } from '../../../analysis/values/templates';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, soleStatementOf } from '../../../elixir/ir';
-import { clients, doesAny } from '../../../libraries/functions';
+import { hasAnyEffect, serviceClientModules } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import {
-  assigned,
+  assignmentCode,
   codeOf,
   elixir,
   endOfLastLine,
@@ -51,7 +51,7 @@ function helperEdits(file: FileFacts, { read, write }: RowUpdate, operation: Cal
   const body = soleStatementOf(own.clause.body);
   const isNested = contains(write.range, read.range) && site === write;
   if (!site || !body || isNested || own.defaults.size > 0 || own.clause.patterns.some(({ kind }) => kind !== 'variable')) return undefined;
-  const inlined = filled(
+  const inlined = fillTemplate(
     templateOf(file, body, parameterSlots(file), edits),
     (at) => site.args[+at] && codeOf(file, (site.args[+at] as Expr).range),
   );
@@ -65,7 +65,7 @@ function helperEdits(file: FileFacts, { read, write }: RowUpdate, operation: Cal
       replaceCode(
         file,
         { start: range.start, end: site.range.end },
-        `${assigned(name, inlined)}\n\n${codeOf(file, { start: range.start, end: site.range.start })}${name}`,
+        `${assignmentCode(name, inlined)}\n\n${codeOf(file, { start: range.start, end: site.range.start })}${name}`,
       ),
     ];
   }
@@ -109,7 +109,7 @@ function wrapInTransaction(
   const operations = [read, write, ...statements.flatMap(callsBelow).filter(({ module }) => module === ':mnesia')];
   const isEffect = (e: Expr): boolean => {
     if (e.kind !== 'call' || operations.includes(e)) return isUnsafeToRetry(e);
-    if (isUnsafeToRetry(e) || findIn(lastingEffects, code, file, e)) return !contains(e.range, write.range) || isUnsafeToRetry(e);
+    if (isUnsafeToRetry(e) || findInExpr(lastingEffectSearch, code, file, e)) return !contains(e.range, write.range) || isUnsafeToRetry(e);
     const isInTail = !operations.some((each) => contains(e.range, each.range) || precedes(file, e, each));
     return isInTail && (e.name === 'raise' || !(isPureCall(code, e) || clockOf(e)));
   };
@@ -149,15 +149,15 @@ function asTransaction(file: FileFacts, activity: Call): readonly TextEdit[] {
   if (activity.name === 'activity') return [replace(first.range, ':transaction')];
   return [
     renameCall(activity, 'activity'),
-    replace({ start: activity.callee.end, end: first.range.start }, `${opening(file, activity)}:transaction, `),
+    replace({ start: activity.callee.end, end: first.range.start }, `${argumentListOpener(file, activity)}:transaction, `),
   ];
 }
 
-const opening = (file: FileFacts, call: Call): string =>
+const argumentListOpener = (file: FileFacts, call: Call): string =>
   call.parens ? textOf(file, { start: call.callee.end, end: call.parens.start }) : ' ';
 
 /** The transactional form of each dirty operation, and whether it takes the kind of lock as one more argument. */
-const transactional: Readonly<Record<string, readonly [name: string, takesLock?: true]>> = {
+const transactionalForms: Readonly<Record<string, readonly [name: string, takesLock?: true]>> = {
   'dirty_read/1': ['wread'],
   'dirty_read/2': ['read', true],
   'dirty_write/1': ['write'],
@@ -184,19 +184,19 @@ function lockingEdits(code: readonly Expr[], read: Call, isNew = true): readonly
     if (e.kind !== 'call' || e.module !== ':mnesia') continue;
     const isDirty = e.name.startsWith('dirty_');
     if (!isDirty && !(e === read && e.name === 'read' && e.args.length < 3)) continue;
-    const [name, takesLock] = transactional[`${isDirty ? '' : 'dirty_'}${e.name}/${e.args.length}`] ?? [];
+    const [name, takesLock] = transactionalForms[`${isDirty ? '' : 'dirty_'}${e.name}/${e.args.length}`] ?? [];
     if (!name || e.applied) return undefined;
     edits.push(renameCall(e, name), ...(takesLock ? [insertAt((e.args.at(-1) as Expr).range.end, ', :write')] : []));
   }
   return edits;
 }
 
-const effects = /^(?:Kernel\.(?:send|spawn\w*)|Process\.send\w*|File\.\w+!?|:ets\.(?:insert|delete|update)\w*)$/;
+const sideEffectFunctions = /^(?:Kernel\.(?:send|spawn\w*)|Process\.send\w*|File\.\w+!?|:ets\.(?:insert|delete|update)\w*)$/;
 
 /** A side effect would be repeated, and a `catch` would intercept the exit with which Mnesia restarts a transaction. */
 function isUnsafeToRetry(e: Expr): boolean {
   if (e.kind !== 'call') return e.kind === 'receive' || (e.kind === 'try' && e.catch.length > 0);
-  const acts = doesAny(
+  const acts = hasAnyEffect(
     e,
     'inserts rows',
     'changes rows',
@@ -207,6 +207,9 @@ function isUnsafeToRetry(e: Expr): boolean {
     'runs on other nodes',
   );
   return (
-    acts || doesAny(e, 'calls a server', 'asks another system') || clients.includes(e.module ?? '') || effects.test(`${e.module}.${e.name}`)
+    acts ||
+    hasAnyEffect(e, 'calls a server', 'asks another system') ||
+    serviceClientModules.includes(e.module ?? '') ||
+    sideEffectFunctions.test(`${e.module}.${e.name}`)
   );
 }

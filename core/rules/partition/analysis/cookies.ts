@@ -4,13 +4,13 @@ import {
   type CallSite,
   callersOf,
   callSitesInFunction,
+  defineCallSearch,
   findInFunction,
   placeOf,
-  searchFor,
   stepAt,
 } from '../../../analysis/calls/call-graph';
-import { acrossFiles, makeupOf } from '../../../analysis/calls/value-composition';
-import { onEveryWayTo } from '../../../analysis/solver/ways';
+import { compositionOf, extendAcrossFiles } from '../../../analysis/calls/value-composition';
+import { findOnEveryCallPath } from '../../../analysis/solver/call-paths';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import type { Step, Summary } from '../../../analysis/summaries/summary';
 import { precedes } from '../../../analysis/values/data-flow';
@@ -22,25 +22,28 @@ import { connectFunctions, startsBeforeDiscovery } from '../../../project/usage/
 import { contains } from '../../../text/positions';
 
 export function isOwnCookie(code: Code, file: FileFacts, { args }: Call): boolean {
-  const { calls, texts } = acrossFiles(code, makeupOf(file, args.slice(-1)));
+  const { calls, texts } = extendAcrossFiles(code, compositionOf(file, args.slice(-1)));
   return calls.some((name) => name.endsWith('.get_cookie')) || texts.includes('RELEASE_COOKIE');
 }
 
-const startsDistribution = searchFor(/\bNode\b|net_kernel/, (_code, { calls }) => calls === 'Node.start' || calls === ':net_kernel.start');
+const distributionStartSearch = defineCallSearch(
+  /\bNode\b|net_kernel/,
+  (_code, { calls }) => calls === 'Node.start' || calls === ':net_kernel.start',
+);
 
-const startsNode = onceInCode<Summary, CallSite | undefined>();
+const memoizedNodeStart = onceInCode<Summary, CallSite | undefined>();
 
 /** Whether every node runs this before it meets its peers, so that all end up with the same cookie. */
 export function isNodeSetup(project: ProjectFacts, site: CallSite): boolean {
   const { code } = project;
   const isSetup = (way: CallSite): boolean | undefined => {
     const { function: fn } = way;
-    if (startsNode(code, fn, () => findInFunction(startsDistribution, code, fn))) return true;
+    if (memoizedNodeStart(code, fn, () => findInFunction(distributionStartSearch, code, fn))) return true;
     if (fn.callback === undefined) return undefined;
     if (code.moduleNamed(fn.module)?.behaviours.includes('Application')) return precedesChildren(code, way);
     return fn.name === 'init' && startsBeforeDiscovery(project, fn.module) === true;
   };
-  return onEveryWayTo(code, site, isSetup) !== undefined;
+  return findOnEveryCallPath(code, site, isSetup) !== undefined;
 }
 
 const closuresIn = (file: FileFacts) =>
@@ -56,7 +59,7 @@ function precedesChildren(code: Code, site: CallSite): boolean {
 const nodeIndexOf = ({ calls, arity }: Pick<Step, 'calls' | 'arity'>): number | undefined =>
   connectFunctions.includes(calls) ? 0 : libraryFunctionOf({ ...splitName(calls), arity })?.node;
 
-export const dials = searchFor(/connect|ping|rpc|spawn/i, (_code, step) => nodeIndexOf(step) !== undefined);
+export const connectCallSearch = defineCallSearch(/connect|ping|rpc|spawn/i, (_code, step) => nodeIndexOf(step) !== undefined);
 
 /** How many expressions after the call are searched for the connection. */
 const lookAhead = 200;
@@ -68,10 +71,13 @@ export function laterCalls(file: FileFacts, call: Call): readonly Call[] {
 }
 
 /** Finds a connection that a caller opens after this function returns, or that another function of the module opens. */
-export function dialElsewhere(code: Code, site: CallSite): CallSite | undefined {
+export function findConnectElsewhere(code: Code, site: CallSite): CallSite | undefined {
   const after = callersOf(code, site).flatMap(({ function: fn, at }) => callSitesInFunction(fn).slice(at + 1));
   const siblings = code.functionsOf(site.function.module).flatMap((fn) => (fn === site.function ? [] : callSitesInFunction(fn)));
-  return after.map((each) => dials(code, each)).find(Boolean) ?? siblings.map((each) => dials(code, each, 0)).find(Boolean);
+  return (
+    after.map((each) => connectCallSearch(code, each)).find(Boolean) ??
+    siblings.map((each) => connectCallSearch(code, each, 0)).find(Boolean)
+  );
 }
 
 const loopsIn = (file: FileFacts) => file.exprs.filter(isEnumeration).map(({ range }) => range);
@@ -85,7 +91,7 @@ export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: C
 }
 
 /** Returns the argument of `direct` that holds the node to connect to. */
-export function targetOf(direct: Call, dial: CallSite): Expr | undefined {
+export function targetNodeOf(direct: Call, dial: CallSite): Expr | undefined {
   if (connectFunctions.includes(calledName(direct))) return direct.args[0];
   const step = stepAt(dial);
   const parameter = step.args[nodeIndexOf(step) ?? -1]?.parameter;

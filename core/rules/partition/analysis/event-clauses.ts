@@ -28,11 +28,12 @@ export function unhandledEventsOf(file: FileFacts, module: ModuleDef): Unhandled
   const [subscription] = subscriptions;
   if (!subscription || subscriptions.some((s) => s?.size !== subscription.size) || file.broken) return undefined;
   const handler = module.functions.find((f) => f.name === 'handle_info' && f.arity === 2 && f.callback !== undefined);
-  if (!handler || handler.clauses.length === 0 || mayHaveOtherClauses(module) || !isOfProcess(file, subscription.call)) return undefined;
+  if (!handler || handler.clauses.length === 0 || mayHaveOtherClauses(module) || !runsInServerProcess(file, subscription.call))
+    return undefined;
   if (unsubscribes(file, module)) return undefined;
   const patterns = eventPatternsOf(file, module);
   const events = (['nodeup', 'nodedown'] as const).filter(
-    (event) => !handler.clauses.some(({ clause }) => mayTake(file, clause, event, subscription.size)),
+    (event) => !handler.clauses.some(({ clause }) => mayMatchEvent(file, clause, event, subscription.size)),
   );
   const inHandler = patterns.filter(({ tuple }) => functionClauseOf(file, tuple)?.def === handler);
   const ofOneNode = inHandler.filter((p) => p.size === subscription.size && events.includes(p.event)).map((p) => p.tuple);
@@ -49,14 +50,14 @@ function mayHaveOtherClauses(module: ModuleDef): boolean {
 }
 
 /** Whether the call runs in the module's own process, rather than in a client or a spawned process. */
-const isOfProcess = (file: FileFacts, call: Call): boolean => isInOwnProcess(file, call) && !enclosing(file, call, 'fn');
+const runsInServerProcess = (file: FileFacts, call: Call): boolean => isInOwnProcess(file, call) && !enclosing(file, call, 'fn');
 
 /** Whether the module unsubscribes. Its subscription may then be temporary, with the events awaited directly. */
 const unsubscribes = (file: FileFacts, module: ModuleDef): boolean =>
   callsTo(file, [':net_kernel.monitor_nodes'], module).some(({ args: [on] }) => constantOf(file, on) === ':false');
 
 /** Whether the clause may match the event for an arbitrary node. Returns true when unsure. */
-function mayTake(file: FileFacts, clause: Clause, event: NodeEvent, size: number): boolean {
+function mayMatchEvent(file: FileFacts, clause: Clause, event: NodeEvent, size: number): boolean {
   const [pattern, ...others] = clause.patterns;
   const node = (pattern ? [...descendants(pattern)] : []).flatMap((e) => tupleItems(e, size))[1];
   const inState = others.flatMap((other) => [...descendants(other)]);

@@ -3,7 +3,7 @@
 import { wholePatterns } from '../../../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, type ModuleDef, ownCallsTo } from '../../../elixir/facts';
 import { type Call, type Clause, children, type Expr, isAtom, tagOf } from '../../../elixir/ir';
-import { functionsThat } from '../../../libraries/functions';
+import { functionsWithEffect } from '../../../libraries/functions';
 
 export interface Subscription {
   readonly call: Call;
@@ -40,7 +40,7 @@ export function subscriptionsOf(file: FileFacts, module: ModuleDef): readonly (S
 
 /** Whether the module also asks for node events in another way, which arrive as 2-tuples. */
 export function monitorsNodesOtherwise(file: FileFacts, module: ModuleDef): boolean {
-  const others = ['Node.monitor', ':erlang.monitor_node', ':global_group.monitor_nodes', ...functionsThat('monitors nodes')];
+  const others = ['Node.monitor', ':erlang.monitor_node', ':global_group.monitor_nodes', ...functionsWithEffect('monitors nodes')];
   return ownCallsTo(file, others, module).length > 0;
 }
 

@@ -13,12 +13,12 @@ export function cookieForOneNode(file: FileFacts, call: Call, target: Expr | und
   const known = target && codeAt(file, target, call);
   const node = known ?? tabStop('String.to_atom(System.fetch_env!("REMOTE_NODE"))');
   const title = { title: 'Set the cookie for that node only', caveat: known ? undefined : 'Name the node, or set `REMOTE_NODE`.' };
-  const offer = known ? suggestFix : suggestTemplate;
+  const suggest = known ? suggestFix : suggestTemplate;
   const [first, second] = call.args;
-  if (first && second) return offer(title, replaceCode(file, first.range, node));
-  if (!call.piped) return offer(title, spliceArguments(file, call, 0, 0, [node]));
+  if (first && second) return suggest(title, replaceCode(file, first.range, node));
+  if (!call.piped) return suggest(title, spliceArguments(file, call, 0, 0, [node]));
   const rest = { start: call.callee.start, end: call.range.end };
-  return offer(title, replaceCode(file, rest, `then(&${textOf(file, call.callee)}(${node}, &1))`));
+  return suggest(title, replaceCode(file, rest, `then(&${textOf(file, call.callee)}(${node}, &1))`));
 }
 
 /** Returns code that computes `value` at the earlier position `place`. Undefined if it needs a variable that is bound later. */

@@ -16,7 +16,7 @@ import {
   type Variable,
 } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, insertAfter, suggestFix, suggestTemplate } from '../../../lint/edits/code';
+import { clauseCode, codeOf, elixir, insertAfter, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addCallbackClause, requireLogger } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -50,7 +50,7 @@ export function nodedownSuggestions(
   ignoresNodeup = false,
 ): readonly Suggestion[] {
   const up = eventPatternsOf(file, module).find(({ event }) => event === 'nodeup');
-  const undone = up && undo(file, up);
+  const undone = up && deriveNodedownClause(file, up);
   const info = size === 3 ? ', _info' : '';
   const ignored = `def handle_info({:nodeup, _node${info}}, state), do: {:noreply, state}`;
   if (up && undone !== undefined && !ignoresNodeup) return suggestFix('Remove the node on :nodedown', insertClauseAfter(file, up, undone));
@@ -83,7 +83,7 @@ function insertClauseAfter(file: FileFacts, { clause }: EventPattern, code: stri
 const statementLimit = 20;
 
 /** Derives a `:nodedown` clause from the `:nodeup` clause: turns additions into removals, and drops unneeded statements. */
-function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefined {
+function deriveNodedownClause(file: FileFacts, { clause, tuple }: EventPattern): string | undefined {
   const [tag, node] = tuple.items;
   const binding = bindingAt(file, node);
   const statements = statementsOf(clause.body);
@@ -115,7 +115,7 @@ function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefi
   const removalsIn = (range: Range) => removals.filter((edit) => contains(range, edit.range));
   const body = kept.map(({ range }) => codeOf(file, range, removalsIn(range))).join('\n');
   const head = codeOf(file, { start: clause.range.start, end: (clause.guard ?? clause.patterns.at(-1) ?? tuple).range.end }, renames);
-  if (parentOf(file, clause)) return clauseOf(head, body);
+  if (parentOf(file, clause)) return clauseCode(head, body);
   const signature = clause.guard ? head : `${head})`;
   return functionClauseOf(file, tuple)?.oneLine
     ? `${signature}, do: ${body}`

@@ -4,22 +4,22 @@ import {
   type CallSite,
   calleesOf,
   callersOfFunction,
+  defineCallSearch,
   isClauseFor,
-  keyOf,
   libraryCallsIn,
   libraryOf,
-  runsElsewhere,
-  searchFor,
+  runsInOtherProcess,
   stepAt,
+  summaryKeyOf,
 } from '../../../analysis/calls/call-graph';
-import { everyWay, waysTo } from '../../../analysis/solver/ways';
+import { callPathsTo, everyCallPath } from '../../../analysis/solver/call-paths';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { type Code, onceForName } from '../../../analysis/summaries/project-code';
 import type { Summary, Term } from '../../../analysis/summaries/summary';
 import { isTuple, type Shape } from '../../../analysis/values/pattern-matching';
 import { groupBy } from '../../../elixir/facts';
-import { apart, step } from '../../../elixir/step-budget';
-import { broadcastWords, functionsWhere, namesOf } from '../../../libraries/functions';
+import { countSteps, withSeparateBudget } from '../../../elixir/step-budget';
+import { bareFunctionNames, broadcastPattern, functionsWhere } from '../../../libraries/functions';
 import type { LibraryFunction } from '../../../libraries/library';
 
 /**
@@ -47,12 +47,12 @@ const serverOf = (args: readonly Term[], { topic }: LibraryFunction): string | u
   topic === 1 && args[0]?.constant?.includes('.') ? args[0].constant : undefined;
 
 /** Whether the broadcast and the subscription may use the same PubSub server. Topics are not shared between servers. */
-export const mayReach = ({ server }: Broadcast, { server: other }: Subscription): boolean => !server || !other || server === other;
+export const mayShareServer = ({ server }: Broadcast, { server: other }: Subscription): boolean => !server || !other || server === other;
 
 /** The maximum number of calls followed between PubSub and the code that supplies the topic. */
-const depth = 3;
+const maxCallDepth = 3;
 
-const unknown: Term = { from: [] };
+const unknownTerm: Term = { from: [] };
 
 function topicOf(code: Code, term: Term): string | undefined {
   const [maker, other] = term.answerOf === undefined ? [] : code.functionsNamed(term.answerOf);
@@ -63,52 +63,52 @@ function topicOf(code: Code, term: Term): string | undefined {
 }
 
 /** Substitutes the call's arguments for the parameters that occur in `term`. */
-function given(term: Term, args: readonly Term[]): Term {
-  if (term.parameter !== undefined) return args[term.parameter] ?? unknown;
+function substituteArguments(term: Term, args: readonly Term[]): Term {
+  if (term.parameter !== undefined) return args[term.parameter] ?? unknownTerm;
   if (term.template !== undefined) return { ...term, template: term.template.replace(/\{(\d+)\}/g, (_, at) => textOf(args[Number(at)])) };
   if (term.first === undefined) return term;
-  const { constant, parameter } = args[term.first] ?? unknown;
+  const { constant, parameter } = args[term.first] ?? unknownTerm;
   const { first: _, ...tuple } = term;
   return { ...tuple, ...(constant !== undefined && { constant }), ...(parameter !== undefined && { first: parameter }) };
 }
 
 /** Returns the text of an argument when interpolated into a topic template, or `*` if unknown. */
-const textOf = ({ constant, template, parameter }: Term = unknown): string =>
+const textOf = ({ constant, template, parameter }: Term = unknownTerm): string =>
   constant?.replace(/^:/, '') ?? template ?? (parameter === undefined ? '*' : `{${parameter}}`);
 
 /** Yields the subscriptions that the process running `fn` makes, directly or through callees. */
-export function* subscriptionsOf(code: Code, fn: Summary, args?: readonly Term[], hops = depth): Iterable<Subscription> {
+export function* subscriptionsOf(code: Code, fn: Summary, args?: readonly Term[], hops = maxCallDepth): Iterable<Subscription> {
   for (const [at, each] of fn.steps.entries()) {
-    step();
-    if (runsElsewhere(each) || (args && !isClauseFor(fn, each.clause, args))) continue;
+    countSteps();
+    if (runsInOtherProcess(each) || (args && !isClauseFor(fn, each.clause, args))) continue;
     const library = libraryOf(code, each);
-    const given_ = args ? each.args.map((arg) => given(arg, args)) : each.args;
+    const given_ = args ? each.args.map((arg) => substituteArguments(arg, args)) : each.args;
     if (library) {
-      const topic = library.does === 'listens' ? topicOf(code, given_[library.topic ?? -1] ?? unknown) : undefined;
+      const topic = library.does === 'listens' ? topicOf(code, given_[library.topic ?? -1] ?? unknownTerm) : undefined;
       if (topic !== undefined) yield { topic, server: serverOf(given_, library), at: { function: fn, at } };
-    } else if (hops > 0 && subscribes(code, { function: fn, at }, hops)) {
+    } else if (hops > 0 && subscribeSearch(code, { function: fn, at }, hops)) {
       // Skip a callback's recursive calls: they add no further subscriptions.
-      const callees = calleesOf(code, each).filter((callee) => callee.callback === undefined || keyOf(callee) !== keyOf(fn));
+      const callees = calleesOf(code, each).filter((callee) => callee.callback === undefined || summaryKeyOf(callee) !== summaryKeyOf(fn));
       for (const callee of callees) yield* subscriptionsOf(code, callee, given_, hops - 1);
     }
   }
 }
 
-const subscribing = (known: LibraryFunction | undefined): boolean => known?.does === 'listens' && known.topic !== undefined;
-const subscribeWords = new RegExp(`\\b(?:${namesOf(functionsWhere(subscribing)).join('|')})\\b`);
+const isSubscribeFunction = (known: LibraryFunction | undefined): boolean => known?.does === 'listens' && known.topic !== undefined;
+const subscribeWords = new RegExp(`\\b(?:${bareFunctionNames(functionsWhere(isSubscribeFunction)).join('|')})\\b`);
 
-export const subscribes = searchFor(subscribeWords, (code, call) => subscribing(libraryOf(code, call)));
+export const subscribeSearch = defineCallSearch(subscribeWords, (code, call) => isSubscribeFunction(libraryOf(code, call)));
 
-const byTopic = onceForName<ReadonlyMap<string, readonly Broadcast[]>>();
+const broadcastsByTopicCache = onceForName<ReadonlyMap<string, readonly Broadcast[]>>();
 
 /** Returns the project's broadcasts to a topic whose message shape is statically known. */
 export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
   const all = () =>
     code
-      .filesWith([broadcastWords])
+      .filesWith([broadcastPattern])
       .flatMap(libraryCallsIn)
       .flatMap((site) => [...broadcastsAt(code, site)]);
-  return byTopic(code, 'all', () => groupBy(apart(all), (each) => each.topic)).get(topic) ?? [];
+  return broadcastsByTopicCache(code, 'all', () => groupBy(withSeparateBudget(all), (each) => each.topic)).get(topic) ?? [];
 }
 
 const callersOfClause = (code: Code, at: CallSite): readonly CallSite[] =>
@@ -119,17 +119,17 @@ function* broadcastsAt(code: Code, origin: CallSite): Iterable<Broadcast> {
   const known = libraryOf(code, stepAt(origin));
   if (known?.does !== 'tells all nodes') return;
   const { args } = stepAt(origin);
-  const call = { at: origin, topic: args[known.topic ?? -1] ?? unknown, message: args[known.value ?? -1] ?? unknown };
-  const ways = waysTo([call], {
+  const call = { at: origin, topic: args[known.topic ?? -1] ?? unknownTerm, message: args[known.value ?? -1] ?? unknownTerm };
+  const ways = callPathsTo([call], {
     callers: ({ at, topic, message }) =>
       callersOfClause(code, at).map((site) => ({
         at: site,
-        topic: given(topic, stepAt(site).args),
-        message: given(message, stepAt(site).args),
+        topic: substituteArguments(topic, stepAt(site).args),
+        message: substituteArguments(message, stepAt(site).args),
       })),
     stopAt: ({ at, topic, message }) =>
-      !(isOpen(topic) || isOpen(message)) || callersOfFunction(code, at.function).length === 0 || undefined,
-    limits: { hops: depth },
+      !(dependsOnParameter(topic) || dependsOnParameter(message)) || callersOfFunction(code, at.function).length === 0 || undefined,
+    limits: { hops: maxCallDepth },
   });
   for (const { site, end } of ways) {
     if (end !== 'found' && end !== 'limit') continue;
@@ -138,11 +138,13 @@ function* broadcastsAt(code: Code, origin: CallSite): Iterable<Broadcast> {
     const what = known.isEvent ? eventOf(message) : messageOf(message);
     if (to === undefined || !what) continue;
     const hasId = topic.answerOf === undefined ? topic.template?.includes('{id}') : to.includes('*');
-    if (!hasId || !(announcesRow(what, to) || isOfNewRow(code, at))) yield { topic: to, message: what, at, server: serverOf(args, known) };
+    if (!hasId || !(announcesRow(what, to) || isAboutNewRow(code, at)))
+      yield { topic: to, message: what, at, server: serverOf(args, known) };
   }
 }
 
-const isOpen = (term: Term): boolean => term.parameter !== undefined || term.first !== undefined || /\{\d+\}/.test(term.template ?? '');
+const dependsOnParameter = (term: Term): boolean =>
+  term.parameter !== undefined || term.first !== undefined || /\{\d+\}/.test(term.template ?? '');
 
 /**
  * Whether the message announces a new row on that row's own topic, such as `{:created, order}` or `{:order_created, order}` on
@@ -152,12 +154,12 @@ const announcesRow = (message: Message, topic: string): boolean =>
   'tag' in message && [':created', `:${/\b(\w+):\*$/.exec(topic)?.[1]?.replace(/s$/, '')}_created`].includes(message.tag);
 
 /** Whether every call path to the broadcast inserts a row and updates none. A topic with a new row's id has no subscribers yet. */
-function isOfNewRow(code: Code, at: CallSite): boolean {
+function isAboutNewRow(code: Code, at: CallSite): boolean {
   const stopAt = ({ function: fn }: CallSite): boolean | undefined => {
     const doings = fn.steps.map((each) => libraryOf(code, each)?.does);
     return doings.includes('changes rows') ? false : doings.includes('inserts rows') || undefined;
   };
-  return everyWay(at, { callers: (site) => callersOfClause(code, site), stopAt, limits: { hops: 2 } }).answer === 'yes';
+  return everyCallPath(at, { callers: (site) => callersOfClause(code, site), stopAt, limits: { hops: 2 } }).answer === 'yes';
 }
 
 const eventOf = ({ constant }: Term): Message | undefined => (constant === undefined ? undefined : { event: constant });
@@ -190,5 +192,5 @@ export function patternOf(message: Message): string {
   return message.size === 0 ? message.tag : `{${[message.tag, ...Array(message.size - 1).fill('_')].join(', ')}}`;
 }
 
-export const shown = (message: Message): string =>
+export const formatMessage = (message: Message): string =>
   `\`${'event' in message ? `"${message.event}"` : patternOf('struct' in message ? { struct: lastPart(message.struct) } : message)}\``;

@@ -5,7 +5,7 @@ import { clausesOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import type { FileFacts, FunctionDef } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
 
-const callbacks: Readonly<Record<string, readonly string[]>> = {
+const diffCallbacksByBehaviour: Readonly<Record<string, readonly string[]>> = {
   'Phoenix.Tracker': ['handle_diff/2'],
   'Phoenix.Presence': ['handle_metas/4'],
 };
@@ -20,7 +20,7 @@ export interface DiffCallback {
 /** The callbacks of all trackers of the file. */
 export function diffCallbacks(file: FileFacts): readonly DiffCallback[] {
   return file.modules.flatMap((module) => {
-    const names = module.behaviours.flatMap((behaviour) => callbacks[behaviour] ?? []);
+    const names = module.behaviours.flatMap((behaviour) => diffCallbacksByBehaviour[behaviour] ?? []);
     const defs = module.functions.filter((def) => names.includes(`${def.name}/${def.arity}`));
     return defs.map((def) => {
       const run = exprsRunBy(file, clausesOf(def), (e) => e.kind === 'call' && e.module === module.name && isInTask(file, e));

@@ -1,7 +1,7 @@
 /** Turns a broadcast to all nodes into one to this node. */
 
-import { inFile, sitesLeadingTo } from '../../../analysis/solver/ways';
-import { everyCallSeen } from '../../../analysis/values/data-flow';
+import { sameFileCallers, sitesLeadingTo } from '../../../analysis/solver/call-paths';
+import { areAllCallsKnown } from '../../../analysis/values/data-flow';
 import { type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
@@ -12,9 +12,9 @@ import type { TextEdit } from '../../../text/positions';
 /** Suggests making the broadcasts local. This includes those in private helpers, provided only the callback reaches them. */
 export function localSuggestions(file: FileFacts, callback: FunctionDef, broadcasts: readonly Call[]): readonly Suggestion[] {
   const defOf = (e: Expr) => functionClauseOf(file, e)?.def;
-  const callers = sitesLeadingTo<Expr>(broadcasts, { ...inFile(file), stopAt: (call) => defOf(call) === callback || undefined });
+  const callers = sitesLeadingTo<Expr>(broadcasts, { ...sameFileCallers(file), stopAt: (call) => defOf(call) === callback || undefined });
   const edits = broadcasts.flatMap((call) => makeLocal(file, call) ?? []);
-  const isOwn = callers.map(defOf).every((def) => !def || def === callback || everyCallSeen(file, def));
+  const isOwn = callers.map(defOf).every((def) => !def || def === callback || areAllCallsKnown(file, def));
   return isOwn && edits.length === broadcasts.length ? suggestFix('Broadcast to this node only', ...edits) : [];
 }
 

@@ -7,10 +7,10 @@ import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { addChildren } from '../../../lint/edits/children';
-import { codeOf, elixir, placedIn, removeWithSpaceAfter, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
+import { codeOf, elixir, removeWithSpaceAfter, replaceCode, suggestFix, suggestTemplate, withEditPath } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
-import { openValue } from '../../../lint/edits/settings';
+import { placeholderValue } from '../../../lint/edits/settings';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { appAt } from '../../../project/project';
@@ -22,7 +22,7 @@ import type { TextEdit } from '../../../text/positions';
  */
 function startScope(file: FileFacts, project: ProjectFacts): SuggestedEdit | undefined {
   const edit = addChildren(project, appAt(project.apps, file.path)?.name, () => ['%{id: :pg, start: {:pg, :start_link, []}}']);
-  return edit && placedIn(file, edit.path ?? file.path, replace(edit.range, edit.newText));
+  return edit && withEditPath(file, edit.path ?? file.path, replace(edit.range, edit.newText));
 }
 
 export function scopeSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
@@ -69,7 +69,7 @@ export function onOwnNodeSuggestions(
   const pid = isOne && pids.kind === 'variable' ? pids.name : freshName(file, call, isOne ? 'pid' : 'member');
   const args = [...call.args.slice(0, -1).map((arg) => codeOf(file, arg.range)), pid];
   const mfa = `:pg, :${call.name}, [${args.join(', ')}]`;
-  const timeout = openValue(file, project, 'rpc_timeout', 'the timeout in milliseconds');
+  const timeout = placeholderValue(file, project, 'rpc_timeout', 'the timeout in milliseconds');
   // Use a cast for group members, so that one slow node does not block the caller.
   const remote = areMembers ? `:erpc.cast(node(${pid}), ${mfa})` : `:erpc.call(node(${pid}), ${mfa}, ${timeout.code})`;
   const loop = elixir`

@@ -13,8 +13,8 @@ import {
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import { type Call, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
-import { codeOf, placedIn, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
+import { type Call, containsKind, statementsOf, tagOf } from '../../../elixir/ir';
+import { codeOf, replaceCode, suggestFix, suggestTemplate, withEditPath } from '../../../lint/edits/code';
 import { addFunctionClause } from '../../../lint/edits/definitions';
 import { insertBefore, removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -49,7 +49,7 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
 export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: CallSite): readonly Suggestion[] {
   const { path, range } = placeOf(to);
   const first = code.gatherIn(path, unsubscribeFirstIn).find(({ at }) => at === range.start)?.edit;
-  return [...moveToMount(file, call), ...suggestFix('Unsubscribe from the topic first', first && placedIn(file, path, first))];
+  return [...moveToMount(file, call), ...suggestFix('Unsubscribe from the topic first', first && withEditPath(file, path, first))];
 }
 
 /**
@@ -60,7 +60,7 @@ function moveToMount(file: FileFacts, call: Call): readonly Suggestion[] {
   const def = functionClauseOf(file, call)?.def;
   const [mount, other] = (def?.name === 'handle_params' && findFunction(def.module, 'mount', 3)?.clauses) || [];
   const socket = mount?.clause.patterns[2];
-  if (!mount || other || socket?.kind !== 'variable' || socket.name.startsWith('_') || hasPart(call, 'variable')) return [];
+  if (!mount || other || socket?.kind !== 'variable' || socket.name.startsWith('_') || containsKind(call, 'variable')) return [];
   const parent = parentOf(file, call);
   const isAlone = parent?.kind === 'if' && !parent.alternative && parent.consequent === call;
   const removal = removeStatement(file, isAlone ? parent : call);

@@ -1,11 +1,11 @@
 /** Finds leadership claims: places where a node makes itself the leader. */
 
 import { maxFunctions } from '../../../analysis/calls/call-graph';
-import { someWay } from '../../../analysis/solver/ways';
-import { type Callee, calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
+import { someCallPath } from '../../../analysis/solver/call-paths';
+import { type Callee, calleeOf, lookUpDescription, perFunction } from '../../../analysis/summaries/descriptions';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { plain } from '../../../analysis/summaries/summary';
+import { utilityModules } from '../../../analysis/summaries/summary';
 import { bodiesOf, calledFunction, exprsRunBy } from '../../../analysis/values/data-flow';
 import { traceForward } from '../../../analysis/values/flow/forward';
 import { storedBy } from '../../../analysis/values/flow/places';
@@ -23,21 +23,22 @@ import {
   textOf,
 } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, isVariable, tagOf } from '../../../elixir/ir';
-import { clients, doesAny, libraryFunctionOf } from '../../../libraries/functions';
-import { type Field, fieldsSetBy, namesOf, storeWriteOf, type Write, writesIn } from './state-writes';
+import { hasAnyEffect, libraryFunctionOf, serviceClientModules } from '../../../libraries/functions';
+import { type Field, fieldsSetBy, stateVariableNamesOf, storeWriteOf, type Write, writesIn } from './state-writes';
 
-export const role = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
-const taking = /^(?:become|promote|assume|announce|register|take|takeover|claim|declare|seize)(?:_|$)|^(?:make|elect)_(?:self|me|myself)/;
+export const leaderRolePattern = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
+const claimVerbPattern =
+  /^(?:become|promote|assume|announce|register|take|takeover|claim|declare|seize)(?:_|$)|^(?:make|elect)_(?:self|me|myself)/;
 /** Matches function names such as `take_over` or `failover`, which do not mention a role. */
-const takingOver = /^(?:do_)?(?:take_?over|fail_?over|promote(?:_self)?|elect_self)!?$/;
-const leading = /^(?:lead|start_leading|(?:leader|master|primary)_loop|\w+_as_(?:leader|master|primary))$/;
+const takeoverNamePattern = /^(?:do_)?(?:take_?over|fail_?over|promote(?:_self)?|elect_self)!?$/;
+const leaderLoopPattern = /^(?:lead|start_leading|(?:leader|master|primary)_loop|\w+_as_(?:leader|master|primary))$/;
 
 /** Whether an identifier denotes the leader, such as `current_leader` or `master_node`. */
-export function namesLeader(name: string): boolean {
-  return /leader|master|primary|coordinator/i.test(name) && role.test(wordsIn(name.replace(/_node$/, '')).at(-1) ?? '');
+export function isLeaderName(name: string): boolean {
+  return /leader|master|primary|coordinator/i.test(name) && leaderRolePattern.test(wordsIn(name.replace(/_node$/, '')).at(-1) ?? '');
 }
 
-export const mentionsRole = (e: Expr): boolean => [...wordsOf(e)].some((word) => role.test(word));
+export const mentionsRole = (e: Expr): boolean => [...wordsOf(e)].some((word) => leaderRolePattern.test(word));
 
 /** Whether the value is certainly the name of this node. */
 export function isThisNode(file: FileFacts, e: Expr): boolean {
@@ -54,7 +55,7 @@ export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
     for (const write of writesIn(module, file)) {
       const { at, place, value } = write;
       if (place.kind === 'store' || claims.has(at) || claims.has(value) || isInitial(value)) continue;
-      if (!claims.has(parentOf(file, at) ?? at) && writesRole(file, module, write) && isKept(file, at)) claims.add(value);
+      if (!claims.has(parentOf(file, at) ?? at) && writesRole(file, module, write) && isReturnedOrStored(file, at)) claims.add(value);
     }
   }
   return [...claims];
@@ -67,18 +68,18 @@ export function claimsRunBy(file: FileFacts, code: Expr): readonly Expr[] {
 }
 
 /** A new map records a role only if it is returned or stored. One that is only sent, such as a heartbeat, does not. */
-function isKept(file: FileFacts, e: Expr): boolean {
+function isReturnedOrStored(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'map' || e.base) return true;
   const { open, isCut } = traceForward(file, { to: () => undefined }, [[e, []]]);
   return isCut || open.some(({ kind, by }) => kind === 'returned' || (by.kind === 'call' && storeWriteOf(by)));
 }
 
 /** Whether a call only looks like a claim by its name: its code is in the project and makes no node the leader. */
-export function isOnlyNamed(file: FileFacts, claim: Expr, code: Code): boolean {
-  if (claim.kind !== 'call' || claim.args.some((arg) => isRole(file, arg) || isThisNode(file, arg))) return false;
-  const effectsOfCall = (callee: Callee) => described(file, code, callee, effectsIn);
+export function isClaimInNameOnly(file: FileFacts, claim: Expr, code: Code): boolean {
+  if (claim.kind !== 'call' || claim.args.some((arg) => isLeaderRole(file, arg) || isThisNode(file, arg))) return false;
+  const effectsOfCall = (callee: Callee) => lookUpDescription(file, code, callee, effectsIn);
   const own = calledFunction(file, claim) ? effectsOf(file, [claim]) : effectsOfCall(calleeOf(claim));
-  const { answer } = someWay(own, {
+  const { answer } = someCallPath(own, {
     callers: (effects) => effects?.delegates.map(effectsOfCall) ?? [],
     // State that changes in another module may switch on the leader's work.
     stopAt: (effects) => !effects || effects.takesLead || (effects !== own && effects.changesState) || undefined,
@@ -96,15 +97,15 @@ const effectsIn = (file: FileFacts) => perFunction(file, (def) => effectsOf(file
  */
 function effectsOf(file: FileFacts, code: readonly Expr[]) {
   const run = exprsRunBy(file, code).filter((e) => !patternIds(file).has(e.id) && !(e.kind === 'call' && calledFunction(file, e)));
-  const isDelegate = (e: Expr): e is Call => e.kind === 'call' && !isOfLibrary(e) && !clients.includes(e.module ?? '');
+  const isDelegate = (e: Expr): e is Call => e.kind === 'call' && !callsKnownLibrary(e) && !serviceClientModules.includes(e.module ?? '');
   const stores = (e: Expr): boolean => e.kind === 'call' && storedBy(file, e).length > 0;
   const takesLead = run.some((e) => {
     if (claimsIn(file).includes(e)) return !isDelegate(e) || e.args.some((arg) => isThisNode(file, arg));
-    if (e.kind !== 'call') return isRole(file, e) || atomOrTagOf(e) === 'heartbeat';
+    if (e.kind !== 'call') return isLeaderRole(file, e) || atomOrTagOf(e) === 'heartbeat';
     return (/^start|register_name$/.test(e.name) && !isDelegate(e)) || (stores(e) && claimsIn(file).length > 0);
   });
   const changesState = run.some((e) =>
-    e.kind === 'call' ? stores(e) || storeWriteOf(e) || doesAny(e, 'changes rows') : e.kind === 'apply',
+    e.kind === 'call' ? stores(e) || storeWriteOf(e) || hasAnyEffect(e, 'changes rows') : e.kind === 'apply',
   );
   return { takesLead, changesState, delegates: run.filter(isDelegate).map(calleeOf) };
 }
@@ -115,10 +116,10 @@ export function isClaim(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'tuple') return false;
   const [tag, second] = [tagOf(e) ?? '', e.items[1]];
   if (!second) return false;
-  if (tag === 'next_state' || tag === 'noreply') return isRole(file, second.kind === 'tuple' ? (second.items[0] ?? second) : second);
+  if (tag === 'next_state' || tag === 'noreply') return isLeaderRole(file, second.kind === 'tuple' ? (second.items[0] ?? second) : second);
   // Match `{:leader, node()}` passed to a call, to be sent or stored.
   return (
-    parentOf(file, e)?.kind === 'call' && /^(?:new_|set_|i_am_(?:the_)?)?[a-z]+$/.test(tag) && namesLeader(tag) && isThisNode(file, second)
+    parentOf(file, e)?.kind === 'call' && /^(?:new_|set_|i_am_(?:the_)?)?[a-z]+$/.test(tag) && isLeaderName(tag) && isThisNode(file, second)
   );
 }
 
@@ -130,7 +131,7 @@ export function claimedField(file: FileFacts, e: Expr): Field | undefined {
 export function writesRole(file: FileFacts, module: ModuleDef, { place, value }: Write): boolean {
   if (place.kind === 'store') return isClaim(file, place.call);
   if (place.kind === 'field') return takesRole(file, place.key, value);
-  return isRole(file, value) || namesOf(module, place).some((name) => takesRole(file, name, value));
+  return isLeaderRole(file, value) || stateVariableNamesOf(module, place).some((name) => takesRole(file, name, value));
 }
 
 /**
@@ -143,8 +144,8 @@ function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
   const def = value && isThisNode(file, value) ? functionClauseOf(file, e)?.def : undefined;
   if (!key || !def) return undefined;
   const isUnspecific = /^(?:__MODULE__|[:@]?(?:current|key|name|node|agent|pid|server))$/.test(textOf(file, key.range));
-  const isForLeader = namesLeader(def.module.name) || hasWord(def.name, role);
-  return namesLeader([...wordsOf(key)].join('_')) || (isUnspecific && isForLeader) ? value : undefined;
+  const isForLeader = isLeaderName(def.module.name) || hasWord(def.name, leaderRolePattern);
+  return isLeaderName([...wordsOf(key)].join('_')) || (isUnspecific && isForLeader) ? value : undefined;
 }
 
 function isClaimingCall(file: FileFacts, call: Call): boolean {
@@ -158,13 +159,13 @@ function isClaimingCall(file: FileFacts, call: Call): boolean {
     return takesRole(file, last?.kind === 'atom' ? last.value : [...wordsOf(key)].join('_').replace(/_key$/, ''), value);
   }
   if (name === 'insert' && value?.kind === 'tuple' && value.items[1]) return takesRole(file, tagOf(value) ?? '', value.items[1]);
-  if (takingOver.test(name) && isAboutRoles(file, call)) return true;
+  if (takeoverNamePattern.test(name) && isAboutRoles(file, call)) return true;
   const written = call.replaces ?? call;
-  if (written.local && leading.test(written.name) && functionClauseOf(file, call)?.def.name !== written.name) return true;
-  const namesRole = args.some((arg) => isRole(file, arg));
+  if (written.local && leaderLoopPattern.test(written.name) && functionClauseOf(file, call)?.def.name !== written.name) return true;
+  const namesRole = args.some((arg) => isLeaderRole(file, arg));
   if (/^(?:set|put|change|switch|transition)_(?:role|to|mode|status)$/.test(name)) return namesRole;
-  if (!namesRole && !hasWord(name, role)) return false;
-  return taking.test(name) || (/^(?:set|put|make)_/.test(name) && args.some((arg) => isThisNode(file, arg)));
+  if (!namesRole && !hasWord(name, leaderRolePattern)) return false;
+  return claimVerbPattern.test(name) || (/^(?:set|put|make)_/.test(name) && args.some((arg) => isThisNode(file, arg)));
 }
 
 function isAboutRoles(file: FileFacts, e: Expr): boolean {
@@ -174,10 +175,10 @@ function isAboutRoles(file: FileFacts, e: Expr): boolean {
 
 /** Whether setting `key` to `value` makes this node the leader: `leader: node()`, `is_leader: true`, `role: :leader`. */
 export function takesRole(file: FileFacts, key: string, value: Expr): boolean {
-  if (value.kind !== 'atom') return namesLeader(key.replace(/_(?:pid|id)$/, '')) && isSelf(file, value);
+  if (value.kind !== 'atom') return isLeaderName(key.replace(/_(?:pid|id)$/, '')) && isSelf(file, value);
   if (value.value === 'true' && /^(?:is_)?active\??$/.test(key)) return isAboutRoles(file, value);
-  if (value.value === 'true') return role.test(key.replace(/^(?:is|am|i_am)_|\?$/g, '')) || /^leading\??$/.test(key);
-  return /(?:^|_)(?:role|status|state|mode)$/.test(key) && isRole(file, value);
+  if (value.value === 'true') return leaderRolePattern.test(key.replace(/^(?:is|am|i_am)_|\?$/g, '')) || /^leading\??$/.test(key);
+  return /(?:^|_)(?:role|status|state|mode)$/.test(key) && isLeaderRole(file, value);
 }
 
 export const isSelf = (file: FileFacts, e: Expr): boolean =>
@@ -185,11 +186,13 @@ export const isSelf = (file: FileFacts, e: Expr): boolean =>
   (e.kind === 'field' && isVariable(e.subject, 'state') && /^(?:id|node|me|self|node_id|my_id)$/.test(e.name));
 
 /** Whether `e` is a leader role such as `:leader`. `:active` counts if the module also mentions `:standby`. */
-export function isRole(file: FileFacts, e: Expr): boolean {
+export function isLeaderRole(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'atom') return false;
   const module = e.value === 'active' ? moduleOf(file, e) : undefined;
-  return module ? atomsIn(module, file).has('standby') : role.test(e.value) || e.value === 'leading';
+  return module ? atomsIn(module, file).has('standby') : leaderRolePattern.test(e.value) || e.value === 'leading';
 }
 
-export const isOfLibrary = (call: Call): boolean =>
-  plain.has(call.module ?? '') || /^(?:Application|System|Node|Process)$/.test(call.module ?? '') || libraryFunctionOf(call) !== undefined;
+export const callsKnownLibrary = (call: Call): boolean =>
+  utilityModules.has(call.module ?? '') ||
+  /^(?:Application|System|Node|Process)$/.test(call.module ?? '') ||
+  libraryFunctionOf(call) !== undefined;

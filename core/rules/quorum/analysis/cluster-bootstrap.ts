@@ -4,7 +4,7 @@ import { branchesAround, dependenciesOf, precedes } from '../../../analysis/valu
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, isEmptyList } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
+import { hasAnyEffect } from '../../../libraries/functions';
 import { clusterStarts } from '../../../libraries/ra';
 import { isThisNode } from './claims';
 import { timersFor } from './takeovers';
@@ -22,7 +22,7 @@ export interface Bootstrap {
 /** Returns the file's cluster bootstraps in source order. */
 export function bootstrapsIn(file: FileFacts): readonly Bootstrap[] {
   const found = [...file.calls.values()].flat().flatMap((forms) => {
-    const asked = formsCluster(forms) && askedAround(file, forms);
+    const asked = formsCluster(forms) && noPeersConditionAround(file, forms);
     return asked ? { asked, forms, waits: waitBefore(file, asked) } : [];
   });
   return found.sort((a, b) => a.asked.range.start - b.asked.range.start || a.forms.id - b.forms.id);
@@ -30,47 +30,47 @@ export function bootstrapsIn(file: FileFacts): readonly Bootstrap[] {
 
 function formsCluster(call: Call): boolean {
   const name = `${call.module}.${call.name}`;
-  if (clusterStarts.includes(name) || doesAny(call, 'creates store')) return true;
+  if (clusterStarts.includes(name) || hasAnyEffect(call, 'creates store')) return true;
   // `RaftedValue.start_link/2` forms a cluster when it gets this option.
   return call.args.some((arg) => atomOrTagOf(arg) === 'create_new_consensus_group');
 }
 
 /** Returns the innermost condition around the call whose outcome means that no other node is visible. */
-function askedAround(file: FileFacts, call: Call): Expr | undefined {
+function noPeersConditionAround(file: FileFacts, call: Call): Expr | undefined {
   for (const { branch, within } of branchesAround(file, call)) {
-    if (branch.kind === 'if' && within === branch.consequent && isFounder(file, branch.condition)) return undefined;
-    if (branch.kind === 'if' && saysAlone(file, branch.condition, within === branch.consequent)) return branch.condition;
+    if (branch.kind === 'if' && within === branch.consequent && isSeedNodeCheck(file, branch.condition)) return undefined;
+    if (branch.kind === 'if' && impliesNoPeers(file, branch.condition, within === branch.consequent)) return branch.condition;
     if (branch.kind === 'case' && within.kind === 'clause') {
       const [pattern] = within.patterns;
-      if (isEmptyList(pattern) && asksNodes(file, branch.subject)) return branch.subject;
-      if (pattern?.kind === 'atom' && saysAlone(file, branch.subject, pattern.value === 'true')) return branch.subject;
+      if (isEmptyList(pattern) && dependsOnVisibleNodes(file, branch.subject)) return branch.subject;
+      if (pattern?.kind === 'atom' && impliesNoPeers(file, branch.subject, pattern.value === 'true')) return branch.subject;
     }
   }
   return undefined;
 }
 
 /** Whether the condition evaluating to `holds` means that no node is visible, or that none answers. */
-function saysAlone(file: FileFacts, e: Expr, holds: boolean): boolean {
-  if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return saysAlone(file, e.operand, !holds);
+function impliesNoPeers(file: FileFacts, e: Expr, holds: boolean): boolean {
+  if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return impliesNoPeers(file, e.operand, !holds);
   if (e.kind === 'binary' && /^[!=]==?$/.test(e.operator)) {
     const positive = e.operator.startsWith('=') === holds;
-    return positive && isNone(e.right) && asksNodes(file, e.left);
+    return positive && isEmptyListOrZero(e.right) && dependsOnVisibleNodes(file, e.left);
   }
   if (e.kind !== 'call' || !e.args[0]) return false;
-  if (e.module === 'Enum' && e.name === 'empty?') return holds && asksNodes(file, e.args[0]);
-  return e.module === 'Enum' && e.name === 'any?' && !holds && asksNodes(file, e.args[0]);
+  if (e.module === 'Enum' && e.name === 'empty?') return holds && dependsOnVisibleNodes(file, e.args[0]);
+  return e.module === 'Enum' && e.name === 'any?' && !holds && dependsOnVisibleNodes(file, e.args[0]);
 }
 
 /** Matches `node() == seed` with a seed that is not picked from the visible nodes. Only one node can then form the cluster. */
-function isFounder(file: FileFacts, e: Expr): boolean {
+function isSeedNodeCheck(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return false;
-  return (isThisNode(file, e.left) || isThisNode(file, e.right)) && !asksNodes(file, e);
+  return (isThisNode(file, e.left) || isThisNode(file, e.right)) && !dependsOnVisibleNodes(file, e);
 }
 
-export const isNone = (e: Expr): boolean => isEmptyList(e) || (e.kind === 'integer' && e.value === 0);
+export const isEmptyListOrZero = (e: Expr): boolean => isEmptyList(e) || (e.kind === 'integer' && e.value === 0);
 
 /** Whether a value is computed from the visible nodes. */
-const asksNodes = (file: FileFacts, e: Expr): boolean =>
+const dependsOnVisibleNodes = (file: FileFacts, e: Expr): boolean =>
   [...dependenciesOf(file, e)].some((part) => part.kind === 'call' && mayComeFrom(file, part, 'nodes'));
 
 const sleepsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, ['Process.sleep', ':timer.sleep'], clause));

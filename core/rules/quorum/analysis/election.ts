@@ -3,15 +3,15 @@
 import { shrinkageOf } from '../../../analysis/nodes/visible-nodes';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
-import { calledFunction, definitionOf, dependenciesOf, ingredientsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { calledFunction, definitionOf, dependenciesInFileOf, dependenciesOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../../analysis/values/flow/backward';
-import { each } from '../../../analysis/values/flow/parts';
+import { withPath } from '../../../analysis/values/flow/parts';
 import { hasWord } from '../../../analysis/values/name-words';
 import { allOrigins, originsOf } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts } from '../../../elixir/facts';
 import { bothOrders, type Call, calledName, callsBelow, descendants, type Expr, isVariable } from '../../../elixir/ir';
 import { isThisNode } from './claims';
-import { isNone } from './cluster-bootstrap';
+import { isEmptyListOrZero } from './cluster-bootstrap';
 import { losesMembers } from './shrinking-members';
 import { comparesWithSelf } from './takeovers';
 
@@ -32,13 +32,13 @@ export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
 }
 
 /** The selection of one visible node by sort order: `hd(Enum.sort(nodes))`, `Enum.min([node() | Node.list()])`. */
-export interface Pick {
+export interface NodePick {
   /** The whole selecting expression. */
   readonly at: Expr;
   readonly collection: Expr;
 }
 
-const picking: ReadonlySet<string> = new Set([
+const pickFunctions: ReadonlySet<string> = new Set([
   'Kernel.hd',
   'List.first',
   'List.last',
@@ -55,80 +55,83 @@ const picking: ReadonlySet<string> = new Set([
  * Traces a value back to a node pick, through variables, branches, local functions and `node(pid)`. Stops at field reads, because a stored
  * leader is checked where it is written.
  */
-export function pickOf(file: FileFacts, value: Expr, code?: Code): Pick | undefined {
-  const picked: Flow<Pick> = {
+export function pickOf(file: FileFacts, value: Expr, code?: Code): NodePick | undefined {
+  const picked: Flow<NodePick> = {
     stopAt: (_file, e, path) => path.length > 0 || e.kind === 'field',
     from: (_file, e) => pickAt(file, e, code),
-    through: (_file, e) => (e.kind === 'call' && calledName(e) === 'Kernel.node' ? each(e.args, []) : undefined),
+    through: (_file, e) => (e.kind === 'call' && calledName(e) === 'Kernel.node' ? withPath(e.args, []) : undefined),
   };
   return traceBack(file, picked, [[value, []]]).sources[0]?.found;
 }
 
-function pickAt(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
+function pickAt(file: FileFacts, e: Expr, code?: Code): NodePick | undefined {
   const source = bindingOf(file, e)?.source;
   const [step, deeper] = source?.from === 'value' ? source.path : [];
   const head = source?.from === 'value' && !deeper && step?.step === 'list' && step.index === 0 ? source.expr : undefined;
-  const collection = e.kind === 'call' && picks(file, e) && !isPlacement(e) ? e.args[0] : head;
-  return collection && areVisible(file, collection, code) ? { at: e, collection } : undefined;
+  const collection = e.kind === 'call' && picksOneItem(file, e) && !isRendezvousHashing(e) ? e.args[0] : head;
+  return collection && isReachableNodeList(file, collection, code) ? { at: e, collection } : undefined;
 }
 
 /** Matches `Enum.max_by(nodes, &:erlang.phash2({key, &1}))`, which assigns each key to a node and is not an election. */
-function isPlacement({ args: [, ranking] }: Call): boolean {
+function isRendezvousHashing({ args: [, ranking] }: Call): boolean {
   return ranking !== undefined && callsBelow(ranking).some((e) => e.name === 'phash2' && e.args[0]?.kind === 'tuple');
 }
 
 /** Whether the call selects one item of its first argument, directly or through a local helper. */
-function picks(file: FileFacts, call: Call): boolean {
+function picksOneItem(file: FileFacts, call: Call): boolean {
   const name = `${call.module}.${call.name}`;
-  if (picking.has(name)) return true;
+  if (pickFunctions.has(name)) return true;
   if ((name === 'Enum.at' || name === 'Enum.fetch!') && call.args[1]?.kind === 'integer') return true;
   const def = calledFunction(file, call);
   return resultsOfFunction(def).some(
-    (result) => result.kind === 'call' && picking.has(calledName(result)) && parameterBehind(file, result.args[0])?.index === 0,
+    (result) => result.kind === 'call' && pickFunctions.has(calledName(result)) && parameterBehind(file, result.args[0])?.index === 0,
   );
 }
 
 /** Whether the list is built with `map` or `for`, and so may hold data about each node, such as its load. */
 const isMapped = (file: FileFacts, e: Expr): boolean =>
-  ingredientsOf(file, e).some((part) => part.kind === 'for' || (part.kind === 'call' && part.name === 'map'));
+  dependenciesInFileOf(file, e).some((part) => part.kind === 'for' || (part.kind === 'call' && part.name === 'map'));
 
 /** Whether the list holds only reachable nodes: the visible nodes, members that are removed when lost, or part of `connected_nodes`. */
-function areVisible(file: FileFacts, e: Expr, code?: Code): boolean {
+function isReachableNodeList(file: FileFacts, e: Expr, code?: Code): boolean {
   if (losesMembers(file, e)) return true;
   if (allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && !o.counted)) return true;
   const source = shrinkageOf(file, e, code);
   const areNodes = source && (source.found === 'probed' || !source.expr || /^(?:Node|:erlang)\./.test(calledName(source.expr)));
   if (areNodes && !isMapped(file, e)) return true;
-  return areGiven(e);
+  return usesConnectedNodesVariable(e);
 }
 
 /** Whether the expression uses a variable named `connected_nodes`, which is trusted to hold the connected nodes. */
-export const areGiven = (nodes: Expr): boolean => [...descendants(nodes)].some((e) => isVariable(e, 'connected_nodes'));
+export const usesConnectedNodesVariable = (nodes: Expr): boolean => [...descendants(nodes)].some((e) => isVariable(e, 'connected_nodes'));
 
 /**
  * Matches a test that this node ranks first among the visible ones: `Enum.all?(Node.list(), &(&1 > node()))`, or an empty filter for better
  * nodes.
  */
-export function rankedNodes(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
-  const none = e.kind === 'binary' && /^[!=]==?$/.test(e.operator) ? bothOrders(e).find(([, other]) => isNone(other))?.[0] : undefined;
+export function matchRanksFirstTest(file: FileFacts, e: Expr, code?: Code): NodePick | undefined {
+  const none =
+    e.kind === 'binary' && /^[!=]==?$/.test(e.operator) ? bothOrders(e).find(([, other]) => isEmptyListOrZero(other))?.[0] : undefined;
   const selected = none ?? (e.kind === 'call' && calledName(e) === 'Enum.empty?' ? e.args[0] : undefined);
   const ranking = selected ? definitionOf(file, selected) : e;
   const rankings = selected ? /^Enum\.(?:filter|reject|count)$/ : /^Enum\.(?:all|any)\?$/;
   if (ranking.kind !== 'call' || !rankings.test(calledName(ranking))) return undefined;
   const [collection, test] = ranking.args;
-  return collection && test && comparesWithSelf(file, test) && areVisible(file, collection, code) ? { at: e, collection } : undefined;
+  return collection && test && comparesWithSelf(file, test) && isReachableNodeList(file, collection, code)
+    ? { at: e, collection }
+    : undefined;
 }
 
 /** Matches a `case` that tests whether this node is the first visible one: `case Enum.sort(nodes) do [^me | _] -> …`. */
-export function firstNodeBranch(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
+export function firstNodeBranch(file: FileFacts, e: Expr, code?: Code): NodePick | undefined {
   if (e.kind !== 'case') return undefined;
   const asks = e.clauses.some(({ patterns: [pattern] }) => {
     const first = pattern?.kind === 'list' ? pattern.items[0] : undefined;
     return first?.kind === 'unary' && first.operator === '^' && isThisNode(file, first.operand);
   });
-  return asks && areVisible(file, e.subject, code) ? { at: e.subject, collection: e.subject } : undefined;
+  return asks && isReachableNodeList(file, e.subject, code) ? { at: e.subject, collection: e.subject } : undefined;
 }
 
 /** Returns a node pick that the value is computed from, if any. */
-export const pickBehind = (file: FileFacts, value: Expr, code?: Code): Pick | undefined =>
+export const pickBehind = (file: FileFacts, value: Expr, code?: Code): NodePick | undefined =>
   [...dependenciesOf(file, value)].flatMap((e) => (e.kind === 'call' || e.kind === 'variable' ? (pickOf(file, e, code) ?? []) : []))[0];

@@ -2,19 +2,19 @@
 
 import { shrinkageOf, visibleNodesBehind } from '../../../analysis/nodes/visible-nodes';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
-import { calledFunction, dependenciesOf, exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { calledFunction, dependenciesInFileOf, dependenciesOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
-import { arrowValuesOf, type Call, calledName, type Expr, hasPart, keywordValue, onlyClauseOf } from '../../../elixir/ir';
-import { clusterStores, doesAny, libraryFunctionOf } from '../../../libraries/functions';
+import { arrowValuesOf, type Call, calledName, containsKind, type Expr, keywordValue, onlyClauseOf } from '../../../elixir/ir';
+import { clusterStorePattern, hasAnyEffect, libraryFunctionOf } from '../../../libraries/functions';
 import { redisModules } from '../../../libraries/redis';
-import type { Related } from '../../../lint/rule';
+import type { RelatedPlace } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { guardKindOf } from './guard-operations';
 import { isOrderedWithSelf } from './takeovers';
 
 /** Whether only some of the connected nodes are candidates: those of a group, of one release, or with some name or role. */
-export function electsAmongSome(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
+export function electsAmongSubset(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
   const exprs = exprsIn(file, module);
   if (exprs.some((e) => selectsNodes(file, e))) return true;
   if (!project) return false;
@@ -23,16 +23,20 @@ export function electsAmongSome(file: FileFacts, module: ModuleDef, project: Pro
     const source = isForeign ? shrinkageOf(file, e, project.code) : undefined;
     return source !== undefined && project.code.gatherIn(source.at.path, selectionsIn).length > 0;
   };
-  return (project.umbrella && project.releases.length > 1) || startsOf(module, project).includes('by role') || exprs.some(selectsElsewhere);
+  return (
+    (project.umbrella && project.releases.length > 1) ||
+    childConditionsOf(module, project).includes('by role') ||
+    exprs.some(selectsElsewhere)
+  );
 }
 
 /** Whether every node runs exactly one instance of the server: it has no computed name and is not started conditionally. */
 export function runsOnEachNode(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
   const hasNameOfItsOwn = (e: Expr): boolean => {
     const name = e.kind === 'call' && /^GenServer\.start(?:_link)?$/.test(calledName(e)) ? keywordValue(e.args[2], 'name') : undefined;
-    return name !== undefined && hasPart(name, 'variable', 'call', 'tuple');
+    return name !== undefined && containsKind(name, 'variable', 'call', 'tuple');
   };
-  return !exprsIn(file, module).some(hasNameOfItsOwn) && (!project || startsOf(module, project).length === 0);
+  return !exprsIn(file, module).some(hasNameOfItsOwn) && (!project || childConditionsOf(module, project).length === 0);
 }
 
 /** Whether a lock, a shared store, a registered name, a rank or a vote also affects who leads. */
@@ -43,34 +47,35 @@ export function hasOtherArbiter(file: FileFacts, module: ModuleDef): boolean {
   const ranks = (e: Expr): boolean =>
     e.kind === 'call' &&
     visibleListOf(file, e) !== undefined &&
-    (/_by$/.test(e.name) || testsOf(e).some((test) => isOrder(test) && !isOrderedWithSelf(file, test)));
+    (/_by$/.test(e.name) || testsOf(e).some((test) => isOrderComparison(test) && !isOrderedWithSelf(file, test)));
   const words = wordsOf(...exprs.filter(({ kind }) => kind === 'field' || kind === 'atom'));
   return exprs.some((e) => arbitrates(e) || ranks(e)) || ['vote', 'votes', 'ballot', 'priority'].some((word) => words.has(word));
 }
 
 const usesSharedStore = (call: Call): boolean =>
-  doesAny(call, 'reads rows', 'changes rows', 'inserts rows') ||
+  hasAnyEffect(call, 'reads rows', 'changes rows', 'inserts rows') ||
   redisModules.all.test(call.module ?? '') ||
-  (clusterStores.test(call.module ?? '') && !/^:e?rpc$/.test(call.module ?? ''));
+  (clusterStorePattern.test(call.module ?? '') && !/^:e?rpc$/.test(call.module ?? ''));
 
 const selectionsIn = (file: FileFacts): readonly number[] => file.exprs.flatMap((e) => (selectsNodes(file, e) ? e.id : []));
 
 /** Whether `e` selects a subset of the nodes: a group's members, or visible nodes filtered by more than order or reachability. */
 function selectsNodes(file: FileFacts, e: Expr): boolean {
-  if (e.kind === 'call' && libraryFunctionOf(e)?.visible) return !doesAny(e, 'lists nodes') && e.module !== ':erlang';
+  if (e.kind === 'call' && libraryFunctionOf(e)?.visible) return !hasAnyEffect(e, 'lists nodes') && e.module !== ':erlang';
   const filters = e.kind === 'for' || /^Enum\.(?:filter|reject|split_with|group_by)$/.test(calledName(e));
   const nodes = filters ? visibleListOf(file, e) : undefined;
   // The bully algorithm contacts only higher-ranked nodes, which excludes no candidate.
-  if (!nodes || ingredientsOf(file, nodes).some((part) => isOrderedWithSelf(file, part))) return false;
+  if (!nodes || dependenciesInFileOf(file, nodes).some((part) => isOrderedWithSelf(file, part))) return false;
   const looksAtMore = (part: Expr): boolean =>
     part.kind === 'binary'
       ? /^(?:in|not in|=~)$/.test(part.operator) && !visibleNodesBehind(file, part.right)
-      : (part.kind === 'capture' || (part.kind === 'call' && !calledFunction(file, part))) && !aboutPresence.test(calledName(part));
-  return testsOf(e).some((test) => !isOrder(test) && exprsRunBy(file, [test]).some(looksAtMore));
+      : (part.kind === 'capture' || (part.kind === 'call' && !calledFunction(file, part))) &&
+        !reachabilityCallPattern.test(calledName(part));
+  return testsOf(e).some((test) => !isOrderComparison(test) && exprsRunBy(file, [test]).some(looksAtMore));
 }
 
-const aboutPresence = /^(?:Kernel\.node|Node\.(?:self|ping|connect|list)|:net_adm\.ping)$/;
-const isOrder = (e: Expr): boolean => e.kind === 'binary' && /^[<>]=?$/.test(e.operator);
+const reachabilityCallPattern = /^(?:Kernel\.node|Node\.(?:self|ping|connect|list)|:net_adm\.ping)$/;
+const isOrderComparison = (e: Expr): boolean => e.kind === 'binary' && /^[<>]=?$/.test(e.operator);
 
 /** The list that a comprehension or a function of `Enum` goes through, if it is made from the visible nodes. */
 function visibleListOf(file: FileFacts, e: Expr): Expr | undefined {
@@ -84,7 +89,7 @@ function testsOf(e: Expr): readonly Expr[] {
 }
 
 /** Returns the kind of condition for each place where the module is a conditional child of a supervisor. */
-const startsOf = (module: ModuleDef, { code }: ProjectFacts) =>
+const childConditionsOf = (module: ModuleDef, { code }: ProjectFacts) =>
   code
     .filesNaming(module.name)
     .flatMap(({ path }) => code.gatherIn(path, conditionalChildrenIn))
@@ -96,7 +101,7 @@ function conditionalChildrenIn(file: FileFacts): readonly { readonly child: stri
     const spec = parent?.kind === 'tuple' && parent.items[0] === e ? parent : e;
     const conditions = e.kind === 'alias' && parentOf(file, spec)?.kind === 'list' ? conditionsOf(file, e) : [];
     if (e.kind !== 'alias' || conditions.length === 0) return [];
-    const tested = conditions.flatMap(([condition]) => ingredientsOf(file, condition)).map(({ range }) => textOf(file, range));
+    const tested = conditions.flatMap(([condition]) => dependenciesInFileOf(file, condition)).map(({ range }) => textOf(file, range));
     return { child: e.name, condition: tested.some((code) => hasWord(code, /^(?:roles?|node|service|mode)$/)) ? 'by role' : 'other' };
   });
 }
@@ -105,19 +110,19 @@ function conditionalChildrenIn(file: FileFacts): readonly { readonly child: stri
  * Returns where the project generates loopback node names, if it has no other way to form a cluster. Such a cluster has no fixed
  * membership.
  */
-export function loopbackClusterOf(project: ProjectFacts | undefined): Related | undefined {
-  const joins = project?.code.gather([joining], joinsIn) ?? [];
+export function loopbackClusterOf(project: ProjectFacts | undefined): RelatedPlace | undefined {
+  const joins = project?.code.gather([joinCallPattern], joinsIn) ?? [];
   const made = joins.every(({ name }) => name) ? joins.find(({ name }) => name?.includes('#{')) : undefined;
   // A sign of clustering without a dot is not a call, so it comes from a clustering library or a deployment.
   if (!made || project?.signs.some(({ what }) => !what.includes('.'))) return undefined;
   return { message: 'All nodes run on one machine, and their number is not fixed.', path: made.path, range: made.range };
 }
 
-const joining = /\bNode\.(?:start|connect)\b|:net_kernel\.(?:start|connect_node)\b/;
+const joinCallPattern = /\bNode\.(?:start|connect)\b|:net_kernel\.(?:start|connect_node)\b/;
 
 const joinsIn = (file: FileFacts) =>
   file.exprs.flatMap((e) => {
-    if ((e.kind !== 'call' && e.kind !== 'capture') || !joining.test(`${e.module}.${e.name}`)) return [];
+    if ((e.kind !== 'call' && e.kind !== 'capture') || !joinCallPattern.test(`${e.module}.${e.name}`)) return [];
     const inputs = dependenciesOf(file, e.kind === 'call' ? e : (parentOf(file, e) ?? e));
     const texts = exprsRunBy(file, [...inputs]).map(({ range }) => textOf(file, range));
     return { path: file.path, range: e.range, name: texts.find((text) => /@(?:127\.0\.0\.1|localhost)"$/.test(text)) };

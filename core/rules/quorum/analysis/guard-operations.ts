@@ -1,17 +1,17 @@
 /** The operations that can keep a second node from leading: quorum comparisons, locks, leases and conditional writes. */
 
-import { halfBased, needsOnly, quorumComparisonsIn } from '../../../analysis/nodes/quorum';
+import { alwaysRequires, halfThresholdOf, quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { lockOf } from '../../../analysis/stores/lock-operations';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
-import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import type { Part } from '../../../analysis/values/flow/parts';
-import { clockOf, counting, namesThisNode } from '../../../analysis/values/known-functions';
+import { clockOf, isOwnNodeCall, sizeFunctions } from '../../../analysis/values/known-functions';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { type FileFacts, onceFor, textOf } from '../../../elixir/facts';
 import { bothOrders, type Call, calledName, children, type Expr, isEmptyList, keywordValue } from '../../../elixir/ir';
-import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
+import { hasAnyEffect, libraryFunctionOf } from '../../../libraries/functions';
 
 export type GuardKind = 'quorum check' | 'lock' | 'conditional write' | 'consensus request' | 'name registration' | '`:global` lock';
 
@@ -20,7 +20,7 @@ export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
   if (checksQuorum(file, e) || comparesWithQuorum(file, e) || isMajority(file, e) || isSoleVoter(file, e)) return 'quorum check';
   if (e.kind !== 'call' && (lockOf(file, e)?.keeper ?? 'node') !== 'node') return 'lock';
   if (e.kind === 'string' || e.kind === 'sigil') return conditionalSql.test(textOf(file, e.range)) ? 'conditional write' : undefined;
-  if (e.kind !== 'call') return holdsName(file, e) ? 'name registration' : undefined;
+  if (e.kind !== 'call') return checksNameOwnership(file, e) ? 'name registration' : undefined;
   if (takesLock(file, e)) return lockKind(e);
   if (writesConditionally(file, e)) return 'conditional write';
   if (/^:(?:ra|khepri\w*)$/.test(e.module ?? '') && e.name !== 'local_query') return 'consensus request';
@@ -34,7 +34,10 @@ export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
  */
 export function checksQuorum(file: FileFacts, e: Expr): boolean {
   const count = countsIn(file).get(e);
-  if (count) return !ingredientsOf(file, count).some((part) => part.kind === 'call' && (clockOf(part) || doesAny(part, 'subtracts time')));
+  if (count)
+    return !dependenciesInFileOf(file, count).some(
+      (part) => part.kind === 'call' && (clockOf(part) || hasAnyEffect(part, 'subtracts time')),
+    );
   const isRequired = (limit: Expr) => limit.kind !== 'integer' || limit.value > 1;
   return sidesOf(e).some(
     ([nodes, limit]) => isRequired(limit) && (shrinkingSourceOf(file, nodes) !== undefined || countsReplies(file, nodes)),
@@ -43,8 +46,8 @@ export function checksQuorum(file: FileFacts, e: Expr): boolean {
 
 /** Whether `count` counts the replies to a multicall, or to remote calls made in a loop. The length of a single reply does not qualify. */
 function countsReplies(file: FileFacts, count: Expr): boolean {
-  const counted = ingredientsOf(file, count).filter((part) => counting.has(calledName(part)));
-  const parts = counted.flatMap((part) => ingredientsOf(file, part));
+  const counted = dependenciesInFileOf(file, count).filter((part) => sizeFunctions.has(calledName(part)));
+  const parts = counted.flatMap((part) => dependenciesInFileOf(file, part));
   const loops = parts.filter(({ kind }) => kind === 'fn' || kind === 'for');
   return (
     parts.some((part) => part.kind === 'call' && /^multi_?call$/.test(part.name)) ||
@@ -59,11 +62,12 @@ const sidesOf = (e: Expr) => (e.kind === 'binary' && /^[<>]=?$/.test(e.operator)
 /** Recognizes `length(votes) >= state.quorum` by its names, because a configured quorum has no arithmetic to analyse. */
 const comparesWithQuorum = (file: FileFacts, e: Expr): boolean =>
   sidesOf(e).some(
-    ([count, limit]) => !takesOneVote(e, limit) && ingredientsOf(file, count).some((part) => counting.has(calledName(part))),
+    ([count, limit]) =>
+      !needsOnlyOneVote(e, limit) && dependenciesInFileOf(file, count).some((part) => sizeFunctions.has(calledName(part))),
   ) && ['quorum', 'majority', 'votes'].some((word) => wordsOf(e).has(word));
 
 /** Matches `count > 0` or `count >= 1`, in either order or negated. Not `count > 1`, which is a majority of three. */
-function takesOneVote(e: Expr, limit: Expr): boolean {
+function needsOnlyOneVote(e: Expr, limit: Expr): boolean {
   if (e.kind !== 'binary' || limit.kind !== 'integer') return false;
   const mustExceed = /^(?:>|<=)$/.test(e.operator) === (limit === e.right);
   return limit.value + Number(mustExceed) <= 1;
@@ -71,8 +75,8 @@ function takesOneVote(e: Expr, limit: Expr): boolean {
 
 /** Matches `div(n, 2) + 1` by itself, because the comparison may be in another module. */
 function isMajority(file: FileFacts, e: Expr): boolean {
-  const half = e.kind === 'binary' && e.operator === '+' ? halfBased(file, e) : undefined;
-  return half !== undefined && needsOnly(half, 'majority');
+  const half = e.kind === 'binary' && e.operator === '+' ? halfThresholdOf(file, e) : undefined;
+  return half !== undefined && alwaysRequires(half, 'majority');
 }
 
 /** Matches `state.peers == []` if a quorum is computed from that field: one vote is a majority of one. */
@@ -80,17 +84,17 @@ function isSoleVoter(file: FileFacts, e: Expr): boolean {
   const tested =
     e.kind === 'binary' && e.operator === '==' && isEmptyList(e.right) ? e.left : calledName(e) === 'Enum.empty?' && children(e)[0];
   const isTested = (part: Expr) => tested && tested.kind === 'field' && part.kind === 'field' && part.name === tested.name;
-  return !!tested && quorumComparisonsIn(file).some(({ total }) => ingredientsOf(file, total).some(isTested));
+  return !!tested && quorumComparisonsIn(file).some(({ total }) => dependenciesInFileOf(file, total).some(isTested));
 }
 
 /** Matches `:global.whereis_name(name) == self()`, which tests whether this process won the registration. */
-const holdsName = (file: FileFacts, e: Expr): boolean =>
+const checksNameOwnership = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'binary' &&
   e.operator === '==' &&
   bothOrders(e).some(
     ([own, holder]) =>
       comesOnlyFrom(file, own, 'self') &&
-      ingredientsOf(file, holder).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.absent),
+      dependenciesInFileOf(file, holder).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.absent),
   );
 
 export const lockKind = (e: Expr): GuardKind => (calledName(e).startsWith(':global.') ? '`:global` lock' : 'lock');
@@ -103,7 +107,9 @@ export function takesLock(file: FileFacts, call: Call): boolean {
   if (!lock || lock.keeper === 'node') return false;
   if (lock.form !== 'scoped' || /^(?::global|Redlock)$/.test(call.module ?? '')) return true;
   const isInside = ([e]: Part) => e.range.start > call.range.start || e.range.end < call.range.start;
-  return exprsRunBy(file, call.args).some((e) => e.kind === 'call' && doesAny(e, 'writes store') && conditionsOf(file, e).some(isInside));
+  return exprsRunBy(file, call.args).some(
+    (e) => e.kind === 'call' && hasAnyEffect(e, 'writes store') && conditionsOf(file, e).some(isInside),
+  );
 }
 
 /** Whether the operation returns only once it has the lock. */
@@ -115,8 +121,8 @@ export function waitsForLock(file: FileFacts, e: Expr): boolean {
 /** Whether the call is a write that reveals which node won: through the row count, a constraint, or the node name stored in the row. */
 function writesConditionally(file: FileFacts, call: Call): boolean {
   if (/^(?:unique_constraint|exclusion_constraint|optimistic_lock)$/.test(call.name)) return true;
-  if (call.name === 'update_all') return doesAny(call, 'changes rows');
-  const onConflict = doesAny(call, 'inserts rows') ? keywordValue(call.args.at(-1), 'on_conflict') : undefined;
+  if (call.name === 'update_all') return hasAnyEffect(call, 'changes rows');
+  const onConflict = hasAnyEffect(call, 'inserts rows') ? keywordValue(call.args.at(-1), 'on_conflict') : undefined;
   const mayLose = onConflict && (onConflict.kind === 'atom' ? onConflict.value === 'nothing' : onConflict.kind !== 'tuple');
-  return mayLose === true && (call.name === 'insert_all' || ingredientsOf(file, call).some(namesThisNode));
+  return mayLose === true && (call.name === 'insert_all' || dependenciesInFileOf(file, call).some(isOwnNodeCall));
 }

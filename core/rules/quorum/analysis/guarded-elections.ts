@@ -1,6 +1,6 @@
 /** Finds the guards of an election: at the takeover, or wherever the role is read or given up. */
 
-import { waysTo } from '../../../analysis/solver/ways';
+import { callPathsTo } from '../../../analysis/solver/call-paths';
 import { calledFunction } from '../../../analysis/values/data-flow';
 import { isLogged } from '../../../analysis/values/logging';
 import {
@@ -16,18 +16,18 @@ import {
   textOf,
 } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
-import type { Related } from '../../../lint/rule';
-import { claimsRunBy, isOnlyNamed, writesRole } from './claims';
-import { guardOfStep, guardOfValue, guardOfWork, type Scope } from './guards';
+import type { RelatedPlace } from '../../../lint/rule';
+import { claimsRunBy, isClaimInNameOnly, writesRole } from './claims';
+import { type GuardScope, guardOfStep, guardOfValue, guardOfWork } from './guards';
 import { readsPlace, writesIn } from './state-writes';
-import { causesOf, type Takeover, waysToClaims } from './takeovers';
+import { callersAndSendersOf, type Takeover, takeoverPathsIn } from './takeovers';
 
 /** Returns a guard if every claim that the takeover leads to has one, or if the role itself is guarded. */
-export function guardOfTakeover(scope: Scope, { reason, site }: Takeover): Related | undefined {
+export function guardOfTakeover(scope: GuardScope, { reason, site }: Takeover): RelatedPlace | undefined {
   const { file } = scope;
-  const ways = waysToClaims(file).filter((way) => way.reason === reason);
+  const ways = takeoverPathsIn(file).filter((way) => way.reason === reason);
   const distinct = new Map(ways.map(({ claim }) => [textOf(file, claim.range), claim]));
-  if ([...distinct.values()].every((claim) => isOnlyNamed(file, claim, scope.code)))
+  if ([...distinct.values()].every((claim) => isClaimInNameOnly(file, claim, scope.code)))
     return { message: 'Only a name suggests an election: the code behind this call sets no leader.', range: site.range };
   // Skip a call such as `become_leader()`, and check the claims in its body instead.
   const passed = new Set(ways.flatMap(({ path }) => path.slice(0, -1)));
@@ -37,21 +37,22 @@ export function guardOfTakeover(scope: Scope, { reason, site }: Takeover): Relat
 }
 
 /** Returns a guard if every path through `site` to the claim has one, or if the function that the claim calls has one. */
-export function guardOfClaim(scope: Scope, claim: Expr, site = claim): Related | undefined {
-  const causes = (e: Expr) => causesOf(scope.file, e);
-  const leadsFromSite = (e: Expr) => [...waysTo([e], { callers: causes })].some((way) => way.site === site);
+export function guardOfClaim(scope: GuardScope, claim: Expr, site = claim): RelatedPlace | undefined {
+  const causes = (e: Expr) => callersAndSendersOf(scope.file, e);
+  const leadsFromSite = (e: Expr) => [...callPathsTo([e], { callers: causes })].some((way) => way.site === site);
   const callers = (e: Expr) => (e !== site && leadsFromSite(e) ? causes(e).filter(leadsFromSite) : causes(e));
   return guardOfStep(scope, claim, callers) ?? (claim.kind === 'call' ? guardOfWork(scope, claim) : undefined);
 }
 
 /** A guard that limits a leader after its election: one that decides a step-down, or that is checked together with the role. */
-export const guardOfRole = (scope: Scope, module: ModuleDef | undefined): Related | undefined => module && roleGuardsIn(scope)(module);
+export const guardOfRole = (scope: GuardScope, module: ModuleDef | undefined): RelatedPlace | undefined =>
+  module && roleGuardsIn(scope)(module);
 
-const roleGuardsIn = onceFor((scope: Scope) => onceFor((module: ModuleDef) => findGuardOfRole(scope, module)));
+const roleGuardsIn = onceFor((scope: GuardScope) => onceFor((module: ModuleDef) => findGuardOfRole(scope, module)));
 
 const leadsToClaim = onceFor(({ clause }: FunctionClause, file: FileFacts): boolean => claimsRunBy(file, clause).length > 0);
 
-function findGuardOfRole(scope: Scope, module: ModuleDef): Related | undefined {
+function findGuardOfRole(scope: GuardScope, module: ModuleDef): RelatedPlace | undefined {
   const { file } = scope;
   const writes = writesIn(module, file);
   const roles = new Map(writes.filter((write) => writesRole(file, module, write)).map(({ place }) => [place.id, place]));

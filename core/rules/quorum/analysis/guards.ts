@@ -1,14 +1,14 @@
 /** Finds guards whose result controls a piece of code, in the same function or through calls into any module. */
 
+import { everyCallPath, sameFileCallers } from '../../../analysis/solver/call-paths';
 import { defineFlow } from '../../../analysis/solver/flow';
-import { everyWay, inFile } from '../../../analysis/solver/ways';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { plain } from '../../../analysis/summaries/summary';
+import { utilityModules } from '../../../analysis/summaries/summary';
 import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
-import { conditionsOf, statementsBefore, valuesIn } from '../../../analysis/values/control-dependence';
+import { conditionsOf, statementsBefore, testedValuesIn } from '../../../analysis/values/control-dependence';
 import { bodiesOf, branchEndsOf, branchesOf, calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { parameterAt } from '../../../analysis/values/flow/backward';
-import { each, everything, isWildcard, type Part, type Selectors } from '../../../analysis/values/flow/parts';
+import { everything, isWildcard, type Part, type Selectors, withPath } from '../../../analysis/values/flow/parts';
 import { isLogged } from '../../../analysis/values/logging';
 import { hasWord } from '../../../analysis/values/name-words';
 import { isStatement } from '../../../analysis/values/result-branches';
@@ -24,14 +24,14 @@ import {
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import { type Call, calledName, children, conditionOf, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
-import type { Related } from '../../../lint/rule';
+import { type Call, calledName, children, conditionOf, containsKind, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
+import type { RelatedPlace } from '../../../lint/rule';
 import type { Place } from '../../../text/positions';
-import { claimsIn, isOfLibrary, namesLeader } from './claims';
+import { callsKnownLibrary, claimsIn, isLeaderName } from './claims';
 import { type GuardKind, guardKindOf, lockKind, takesLock, waitsForLock } from './guard-operations';
 
 /** Where to look, and which kinds of guard do not count. */
-export interface Scope {
+export interface GuardScope {
   readonly file: FileFacts;
   readonly code: Code;
   readonly except?: readonly GuardKind[];
@@ -41,56 +41,56 @@ export interface Scope {
  * Pseudo-selectors for the guard flow. Instead of an expression's value, they trace what decides whether it runs, returns, does its work,
  * or succeeds.
  */
-export const runs: Selectors = ['#runs'];
-const returns: Selectors = ['#returns'];
-const works: Selectors = ['#works'];
-const succeeds: Selectors = ['#succeeds'];
+export const runsSelector: Selectors = ['#runs'];
+const returnsSelector: Selectors = ['#returns'];
+const worksSelector: Selectors = ['#works'];
+const succeedsSelector: Selectors = ['#succeeds'];
 /** Pseudo-selector that judges a function by its name alone. */
-const named: Selectors = ['#named'];
+const nameSelector: Selectors = ['#named'];
 
-interface Found {
+interface FoundGuard {
   readonly kind: GuardKind;
   /** Set if the guard is inferred from this function name. Such a guard counts only if the function's code is not in the project. */
   readonly name?: string;
 }
 
-export const guards = defineFlow<Found>('guards', {
+export const guardFlow = defineFlow<FoundGuard>('guards', {
   // Stop at a callback's whole state and at the role in it: they depend on every condition in the module.
   stopAt(file, e, path) {
     const { owner, index } = parameterAt(file, e) ?? {};
     const isState = owner?.def.callback !== undefined && index === owner.def.arity - 1;
-    return isState && (!path[0] || isWildcard(path) || path[0] === '.role' || namesLeader(path[0]));
+    return isState && (!path[0] || isWildcard(path) || path[0] === '.role' || isLeaderName(path[0]));
   },
   from(file, e, [aspect = '']) {
-    if (aspect === named[0]) return declarationOf(file, e);
-    if (aspect === returns[0]) return waitsForLock(file, e) && { kind: lockKind(e) };
-    if (aspect === works[0]) return e.kind === 'call' && takesLock(file, e) && { kind: lockKind(e) };
-    const kind = aspect === runs[0] ? undefined : guardKindOf(file, e);
+    if (aspect === nameSelector[0]) return guardImpliedByName(file, e);
+    if (aspect === returnsSelector[0]) return waitsForLock(file, e) && { kind: lockKind(e) };
+    if (aspect === worksSelector[0]) return e.kind === 'call' && takesLock(file, e) && { kind: lockKind(e) };
+    const kind = aspect === runsSelector[0] ? undefined : guardKindOf(file, e);
     // Code that only asserts `:ok` does not expect its write to lose.
-    if (aspect === succeeds[0] && (kind === 'conditional write' || kind === 'name registration')) return undefined;
+    if (aspect === succeedsSelector[0] && (kind === 'conditional write' || kind === 'name registration')) return undefined;
     return kind && { kind };
   },
   through(file, e, path) {
-    if (path[0] === runs[0]) return gatesOf(file, e);
-    if (path[0] === named[0]) return [];
-    if (path[0] !== returns[0] && path[0] !== works[0]) return undefined;
-    if (fails(e)) return path[0] === returns[0] ? conditionsOf(file, e) : [];
+    if (path[0] === runsSelector[0]) return runPreconditionsOf(file, e);
+    if (path[0] === nameSelector[0]) return [];
+    if (path[0] !== returnsSelector[0] && path[0] !== worksSelector[0]) return undefined;
+    if (isRaiseExitOrThrow(e)) return path[0] === returnsSelector[0] ? conditionsOf(file, e) : [];
     const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
-    if (def && path[0] === returns[0] && !mayHoldUp(def, file)) return [];
+    if (def && path[0] === returnsSelector[0] && !mayRaiseOrBlock(def, file)) return [];
     // Leave project functions to the flow solver, which follows calls into them.
-    if (def || (e.kind === 'call' && e.module !== undefined && !isOfLibrary(e))) return undefined;
-    return path[0] === returns[0] ? awaitedBy(e) : workOf(e);
+    if (def || (e.kind === 'call' && e.module !== undefined && !callsKnownLibrary(e))) return undefined;
+    return path[0] === returnsSelector[0] ? returnPreconditionsOf(e) : workOf(e);
   },
   besides(file, e, path) {
     const [aspect = ''] = path;
     const isCall = e.kind === 'call';
-    const mayGuard = aspect === returns[0] ? isCall && e.name.endsWith('!') : aspect !== runs[0];
-    const name = mayGuard && declarationOf(file, e) ? each([e], named) : [];
-    if (aspect === works[0]) return [...name, ...(isBody(file, e) ? workOf(e) : [])];
-    if (aspect === returns[0]) return [...name, ...(isCall ? awaitedBy(e) : [])];
-    if (aspect.startsWith('#')) return [...name, ...(aspect === succeeds[0] ? choicesOf(file, e) : [])];
+    const mayGuard = aspect === returnsSelector[0] ? isCall && e.name.endsWith('!') : aspect !== runsSelector[0];
+    const name = mayGuard && guardImpliedByName(file, e) ? withPath([e], nameSelector) : [];
+    if (aspect === worksSelector[0]) return [...name, ...(isBody(file, e) ? workOf(e) : [])];
+    if (aspect === returnsSelector[0]) return [...name, ...(isCall ? returnPreconditionsOf(e) : [])];
+    if (aspect.startsWith('#')) return [...name, ...(aspect === succeedsSelector[0] ? choicesOf(file, e) : [])];
     const isWhole = path.length === 0 || isWildcard(path);
-    return [...name, ...operandsOf(file, e, isWhole), ...each(valuesPutFor(file, e), path), ...(isWhole ? choicesOf(file, e) : [])];
+    return [...name, ...operandsOf(file, e, isWhole), ...withPath(valuesPutFor(file, e), path), ...(isWhole ? choicesOf(file, e) : [])];
   },
 });
 
@@ -104,48 +104,48 @@ function valuesPutFor(file: FileFacts, read: Expr): readonly Expr[] {
 }
 
 /** Returns what decides whether `e` runs within its function: conditions, earlier statements, and calls that take an enclosing closure. */
-function gatesOf(file: FileFacts, e: Expr): readonly Part[] {
+function runPreconditionsOf(file: FileFacts, e: Expr): readonly Part[] {
   const runners = [...ancestorsOf(file, e)].flatMap((fn) => (fn.kind === 'fn' ? (parentOf(file, fn) ?? []) : []));
-  return [...conditionsOf(file, e), ...each(statementsBefore(file, e), returns), ...each(runners, works)];
+  return [...conditionsOf(file, e), ...withPath(statementsBefore(file, e), returnsSelector), ...withPath(runners, worksSelector)];
 }
 
-const fails = (e: Expr): boolean => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e));
+const isRaiseExitOrThrow = (e: Expr): boolean => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e));
 
 /** Whether anything in the function may raise or block. Most functions cannot, which saves tracing into them at every call. */
-const mayHoldUp = onceFor((def: FunctionDef, file: FileFacts): boolean =>
+const mayRaiseOrBlock = onceFor((def: FunctionDef, file: FileFacts): boolean =>
   exprsRunBy(file, bodiesOf(def)).some(
     (e) =>
-      fails(e) ||
+      isRaiseExitOrThrow(e) ||
       waitsForLock(file, e) ||
-      (e.kind === 'match' ? valuesIn(e.pattern).length > 0 : e.kind === 'call' && !calledFunction(file, e) && !isOfLibrary(e)),
+      (e.kind === 'match' ? testedValuesIn(e.pattern).length > 0 : e.kind === 'call' && !calledFunction(file, e) && !callsKnownLibrary(e)),
   ),
 );
 
 /** Returns what a statement needs in order to return: its subexpressions must return, and its pattern must match. */
-function awaitedBy(e: Expr): readonly Part[] {
-  if (e.kind !== 'match') return e.kind === 'fn' ? [] : each(children(e), returns);
-  const asserted = valuesIn(e.pattern);
+function returnPreconditionsOf(e: Expr): readonly Part[] {
+  if (e.kind !== 'match') return e.kind === 'fn' ? [] : withPath(children(e), returnsSelector);
+  const asserted = testedValuesIn(e.pattern);
   return [
-    [e.value, returns],
-    ...(asserted.length > 0 ? each([e.value], asserted.every((value) => isAtom(value, 'ok')) ? succeeds : []) : []),
+    [e.value, returnsSelector],
+    ...(asserted.length > 0 ? withPath([e.value], asserted.every((value) => isAtom(value, 'ok')) ? succeedsSelector : []) : []),
   ];
 }
 
 /** Returns the parts to trace for a block's main work, which is its last statement with a call. A trailing `:ok` or `state` is skipped. */
 function workOf(e: Expr): readonly Part[] {
   const results = resultsOf(statementsOf(e).filter(hasCalls).at(-1) ?? e);
-  return [...each(results, runs), ...each(results, works)];
+  return [...withPath(results, runsSelector), ...withPath(results, worksSelector)];
 }
 
 const isBody = (file: FileFacts, e: Expr): boolean => functionClauseOf(file, e)?.clause.body === e;
-const hasCalls = (e: Expr): boolean => hasPart(e, 'call', 'apply');
+const hasCalls = (e: Expr): boolean => containsKind(e, 'call', 'apply');
 
 /** Returns the operands that a value is computed from. Collection parts and local calls are left to the flow solver. */
 function operandsOf(file: FileFacts, e: Expr, isWhole: boolean): readonly Part[] {
   const isComputed =
-    e.kind === 'call' ? !calledFunction(file, e) && (isWhole || !plain.has(e.module ?? '')) : /^(?:bi|u)nary$/.test(e.kind);
+    e.kind === 'call' ? !calledFunction(file, e) && (isWhole || !utilityModules.has(e.module ?? '')) : /^(?:bi|u)nary$/.test(e.kind);
   return isComputed
-    ? children(e).flatMap((operand) => each(operand.kind === 'fn' ? operand.clauses.map(({ body }) => body) : [operand], [everything]))
+    ? children(e).flatMap((operand) => withPath(operand.kind === 'fn' ? operand.clauses.map(({ body }) => body) : [operand], [everything]))
     : [];
 }
 
@@ -153,12 +153,12 @@ function operandsOf(file: FileFacts, e: Expr, isWhole: boolean): readonly Part[]
 function choicesOf(file: FileFacts, e: Expr): readonly Part[] {
   const parent = parentOf(file, e);
   const isFlag = isAtom(e, 'true') && !claimsIn(file).includes(parentOf(file, parent ?? e) ?? e);
-  return each(branchEndsOf(e) ?? (isFlag || isBody(file, e) ? [e] : []), runs);
+  return withPath(branchEndsOf(e) ?? (isFlag || isBody(file, e) ? [e] : []), runsSelector);
 }
 
 /** Infers a guard from a name such as `has_quorum?`, for a function outside the file or one called without parentheses. */
-function declarationOf(file: FileFacts, e: Expr): Found | undefined {
-  const isForeign = e.kind === 'call' ? !calledFunction(file, e) && !isOfLibrary(e) : e.kind === 'variable' && !bindingOf(file, e);
+function guardImpliedByName(file: FileFacts, e: Expr): FoundGuard | undefined {
+  const isForeign = e.kind === 'call' ? !calledFunction(file, e) && !callsKnownLibrary(e) : e.kind === 'variable' && !bindingOf(file, e);
   if (!isForeign) return undefined;
   const name = e.kind === 'call' && e.module !== undefined ? calledName(e) : textOf(file, e.kind === 'call' ? e.callee : e.range);
   if (hasWord(name, /^(?:quorum|quorate|majority)$/)) return { kind: 'quorum check', name };
@@ -166,7 +166,10 @@ function declarationOf(file: FileFacts, e: Expr): Found | undefined {
 }
 
 /** Returns the nearest guard among the flow's sources that the scope accepts. Prefers one proven by code to one inferred from a name. */
-export function guardAmong({ code, except = [] }: Scope, sources: readonly { found: Found; at: Place }[]): Related | undefined {
+export function guardAmong(
+  { code, except = [] }: GuardScope,
+  sources: readonly { found: FoundGuard; at: Place }[],
+): RelatedPlace | undefined {
   const counting = sources.filter(({ found: { kind, name } }) => !except.includes(kind) && !(name && code.functionsNamed(name).length > 0));
   const { found, at } = counting.find(({ found }) => !found.name) ?? counting[0] ?? {};
   if (!found || !at) return undefined;
@@ -174,30 +177,37 @@ export function guardAmong({ code, except = [] }: Scope, sources: readonly { fou
   return { ...at, message: `The result of this ${found.kind} decides the step.${basis}` };
 }
 
-const guardOf = (scope: Scope, e: Expr, path: Selectors): Related | undefined =>
-  guardAmong(scope, guards.into(scope.file, e, scope.code, path).sources);
+const guardOf = (scope: GuardScope, e: Expr, path: Selectors): RelatedPlace | undefined =>
+  guardAmong(scope, guardFlow.into(scope.file, e, scope.code, path).sources);
 
 /** Returns the nearest guard if every path along `next` has one. */
-function onEveryWay(start: Expr, next: (e: Expr) => readonly Expr[], guardAt: (e: Expr) => Related | undefined): Related | undefined {
-  const met = new Map<Expr, Related | undefined>();
+function guardOnEveryPath(
+  start: Expr,
+  next: (e: Expr) => readonly Expr[],
+  guardAt: (e: Expr) => RelatedPlace | undefined,
+): RelatedPlace | undefined {
+  const met = new Map<Expr, RelatedPlace | undefined>();
   const stopAt = (e: Expr) => met.set(e, guardAt(e)).get(e) && true;
-  const { found } = everyWay(start, { callers: next, stopAt, limits: { hops: 12 } });
+  const { found } = everyCallPath(start, { callers: next, stopAt, limits: { hops: 12 } });
   return found && met.get(found);
 }
 
 /** Returns the guard that decides whether `e` runs, in its own function or on every call path to it in the file. */
-export const guardOfStep = (scope: Scope, e: Expr, callers = inFile(scope.file).callers): Related | undefined =>
-  onEveryWay(e, callers, (site) => guardOf(scope, site, runs));
+export const guardOfStep = (scope: GuardScope, e: Expr, callers = sameFileCallers(scope.file).callers): RelatedPlace | undefined =>
+  guardOnEveryPath(e, callers, (site) => guardOf(scope, site, runsSelector));
 
 /** Returns the call itself if it is a guard, or else the guard that the callee's work depends on. */
-export const guardOfWork = (scope: Scope, e: Expr): Related | undefined => guardOf(scope, e, guardKindOf(scope.file, e) ? [] : works);
+export const guardOfWork = (scope: GuardScope, e: Expr): RelatedPlace | undefined =>
+  guardOf(scope, e, guardKindOf(scope.file, e) ? [] : worksSelector);
 
 /** Returns a guard that the value is computed from, or that accompanies each of its uses: `first?() and quorum?()`. */
-export function guardOfValue(scope: Scope, value: Expr): Related | undefined {
+export function guardOfValue(scope: GuardScope, value: Expr): RelatedPlace | undefined {
   const { file } = scope;
   const guardOfUse = (e: Expr) =>
-    guardOf(scope, e, []) ?? guardOfStep(scope, e) ?? firstFound(branchesDecidedBy(file, e), (branch) => guardOf(scope, branch, works));
-  return onEveryWay(value, (e) => usesOf(file, e), guardOfUse);
+    guardOf(scope, e, []) ??
+    guardOfStep(scope, e) ??
+    firstFound(branchesDecidedBy(file, e), (branch) => guardOf(scope, branch, worksSelector));
+  return guardOnEveryPath(value, (e) => usesOf(file, e), guardOfUse);
 }
 
 function branchesDecidedBy(file: FileFacts, e: Expr): readonly Expr[] {
@@ -212,6 +222,6 @@ function usesOf(file: FileFacts, e: Expr): readonly Expr[] {
   const parent = parentOf(file, e);
   const isStored = parent?.kind === 'pair' || (parent?.kind === 'tuple' && parentOf(file, parent)?.kind !== 'case');
   if (!parent || isStored || isStatement(file, e) || branchesDecidedBy(file, e).some(hasCalls)) return [];
-  if (file.owners.has(parent.id)) return inFile(file).callers(e);
+  if (file.owners.has(parent.id)) return sameFileCallers(file).callers(e);
   return (parent.kind === 'match' ? usesOfPattern(file, parent.pattern) : [parent]).filter((use) => !isLogged(file, use));
 }

@@ -1,23 +1,29 @@
 /** Member sets that a module keeps itself, and from which it removes a node that is lost. */
 
-import { isRemoval, runsOnMessage, shrinking } from '../../../analysis/nodes/visible-nodes';
+import { isRemoval, runsOnMessage, shrinkageSpec } from '../../../analysis/nodes/visible-nodes';
 import { traceBack } from '../../../analysis/values/flow/backward';
 import { hasWord } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 
 /** Name suffixes of functions that remove a member. Also used as rule triggers. */
-export const departures: readonly string[] = ['member', 'node', 'peer'].flatMap((who) => [`${who}_left`, `${who}_down`, `remove_${who}`]);
+export const memberRemovalNames: readonly string[] = ['member', 'node', 'peer'].flatMap((who) => [
+  `${who}_left`,
+  `${who}_down`,
+  `remove_${who}`,
+]);
 
 /** Whether the collection derives from a member set from which lost nodes are removed. */
 export function losesMembers(file: FileFacts, collection: Expr): boolean {
-  return traceBack(file, { ...shrinking, from: removesLostNode }, [[collection, []]]).sources.length > 0;
+  return traceBack(file, { ...shrinkageSpec, from: removesLostNode }, [[collection, []]]).sources.length > 0;
 }
 
 function removesLostNode(file: FileFacts, e: Expr): boolean {
   const def = isRemoval(e) ? functionClauseOf(file, e)?.def : undefined;
   if (!def) return false;
-  return (departures.some((name) => def.name.endsWith(name)) && isAboutNodes(def.module, file)) || runsOnMessage(file, e, 'nodedown');
+  return (
+    (memberRemovalNames.some((name) => def.name.endsWith(name)) && isAboutNodes(def.module, file)) || runsOnMessage(file, e, 'nodedown')
+  );
 }
 
 /** Whether the module mentions nodes or a cluster. This excludes a team or a lobby, which also has a leader and members who leave. */

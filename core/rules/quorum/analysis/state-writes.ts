@@ -8,7 +8,7 @@ import { addToGroup, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, 
 import { type Call, calledName, type Expr, pairsOf, tagOf, tupleItems } from '../../../elixir/ir';
 
 /** The target of a write. All writes to the same target share its `id`. */
-export type Place = { readonly id: string } & (
+export type WriteTarget = { readonly id: string } & (
   | { readonly kind: 'whole' }
   | { readonly kind: 'item'; readonly index: number }
   | { readonly kind: 'field'; readonly key: string }
@@ -16,7 +16,7 @@ export type Place = { readonly id: string } & (
 );
 
 export interface Write {
-  readonly place: Place;
+  readonly place: WriteTarget;
   /** The expression that performs the write: a map, a call or a returned state. */
   readonly at: Expr;
   /** The value expression as it appears in the write. */
@@ -27,7 +27,7 @@ export interface Write {
 
 export const writesIn = onceFor((module: ModuleDef, file: FileFacts): readonly Write[] => {
   const patterns = patternIds(file);
-  const writes = (place: Place, at: Expr, written: Expr): readonly Write[] =>
+  const writes = (place: WriteTarget, at: Expr, written: Expr): readonly Write[] =>
     valuesOf(file, written).map((value) => ({ place, at, written, value }));
   return exprsIn(file, module).flatMap((e): readonly Write[] => {
     if (patterns.has(e.id)) return [];
@@ -72,7 +72,7 @@ function valuesOf(file: FileFacts, e: Expr, hops = 4): readonly Expr[] {
 const valuesByHops = onceFor((_: Expr): (readonly Expr[])[] => []);
 
 /** Returns the variable names that callbacks give to the state or to one of its items: `leader` in `handle_info(_, {leader, term})`. */
-export const namesOf = (module: ModuleDef, place: Place): readonly string[] =>
+export const stateVariableNamesOf = (module: ModuleDef, place: WriteTarget): readonly string[] =>
   stateNamesIn(module).get(place.kind === 'item' ? place.index : -1) ?? [];
 
 /** Maps a tuple index, or -1 for the whole state, to the variable names bound to it. */
@@ -89,7 +89,7 @@ const stateNamesIn = onceFor((module: ModuleDef): ReadonlyMap<number, readonly s
 });
 
 /** Whether `e` reads `place`: as `state.role`, or as a variable that a callback's head binds to that part of the state. */
-export function readsPlace(file: FileFacts, e: Expr, place: Place): boolean {
+export function readsPlace(file: FileFacts, e: Expr, place: WriteTarget): boolean {
   if (e.kind === 'field') return place.kind === 'field' && e.name === place.key;
   const source = bindingOf(file, e)?.source;
   if (source?.from !== 'parameter' || !source.clause.def.name.startsWith('handle_') || source.index !== source.clause.def.arity - 1)

@@ -2,36 +2,36 @@
 
 import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
-import { someWay } from '../../../analysis/solver/ways';
+import { someCallPath } from '../../../analysis/solver/call-paths';
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { calledFunction, capturesOf, exprsRunBy, localCallsOf } from '../../../analysis/values/data-flow';
 import { isLogged } from '../../../analysis/values/logging';
 import { hasWord } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { children, conditionOf, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
+import { hasAnyEffect } from '../../../libraries/functions';
 import { contains } from '../../../text/positions';
-import { claimsIn, isSelf, mentionsRole, namesLeader, role, writesRole } from './claims';
+import { claimsIn, isLeaderName, isSelf, leaderRolePattern, mentionsRole, writesRole } from './claims';
 import { checksQuorum } from './guard-operations';
 import { fieldsSetBy, type Write, writesIn } from './state-writes';
-import { bodyAround, causesOf, lossMessageOf, reasonOf } from './takeovers';
+import { bodyAround, callersAndSendersOf, lossMessageOf, takeoverReasonOf } from './takeovers';
 
 /** A quorum check and the leadership claim that it guards. */
-export interface Gate {
+export interface QuorumGuardedClaim {
   readonly check: Expr;
   readonly claim: Expr;
 }
 
-const quorum = /^(?:quorum|quorate|majority)$/;
+const quorumWordPattern = /^(?:quorum|quorate|majority)$/;
 
 /** Returns the module's quorum-guarded claims. Empty if a quorum check has any other use, since that may be a step-down. */
-export function gatesWithoutStepDown(file: FileFacts, module: ModuleDef): readonly Gate[] {
+export function guardedClaimsWithoutStepDown(file: FileFacts, module: ModuleDef): readonly QuorumGuardedClaim[] {
   const exprs = exprsIn(file, module);
-  const checks = exprs.filter((e) => isCheck(file, e) && !isLogged(file, e));
+  const checks = exprs.filter((e) => isQuorumCheck(file, e) && !isLogged(file, e));
   const seen = new Set<Expr>();
-  const gates: Gate[] = [];
+  const gates: QuorumGuardedClaim[] = [];
   for (const check of checks) {
-    const uses = usesOf(file, module, check, check, seen);
+    const uses = claimsGuardedBy(file, module, check, check, seen);
     if (!uses.every((gate) => gate !== undefined)) return [];
     gates.push(...uses);
   }
@@ -39,8 +39,8 @@ export function gatesWithoutStepDown(file: FileFacts, module: ModuleDef): readon
 }
 
 /** Whether `e` compares a node count with a threshold, or calls a predicate such as `has_quorum?`. */
-function isCheck(file: FileFacts, e: Expr): boolean {
-  if (e.kind === 'call') return e.name.endsWith('?') && hasWord(e.name, quorum);
+function isQuorumCheck(file: FileFacts, e: Expr): boolean {
+  if (e.kind === 'call') return e.name.endsWith('?') && hasWord(e.name, quorumWordPattern);
   if (e.kind !== 'binary' || !checksQuorum(file, e)) return false;
   const count = quorumComparisonsIn(file).find(({ expr }) => expr === e)?.count;
   return !count || shrinkingSourceOf(file, count) !== undefined || listsNodes(functionClauseOf(file, e)?.clause ?? e, file);
@@ -51,7 +51,7 @@ const listsNodes = onceFor((code: Expr, file: FileFacts): boolean =>
 );
 
 /** Finds code in which a lost node, a timer or a local process makes the leader stop or clear its role. */
-export function resignationIn(file: FileFacts, module: ModuleDef, gates: readonly Gate[]): Expr | undefined {
+export function findStepDown(file: FileFacts, module: ModuleDef, gates: readonly QuorumGuardedClaim[]): Expr | undefined {
   // Ignore handlers of peer messages, which never reach a partitioned leader.
   const isFromPeer = (message: Expr | undefined): boolean =>
     message?.kind === 'tuple' &&
@@ -76,23 +76,29 @@ export function resignationIn(file: FileFacts, module: ModuleDef, gates: readonl
       !roles.has(place.id) ||
       !run.has(value) ||
       value.kind !== 'atom' ||
-      (place.kind === 'store' ? role.test(value.value) : writesRole(file, module, write))
+      (place.kind === 'store' ? leaderRolePattern.test(value.value) : writesRole(file, module, write))
     )
       return false;
     // Writing `nil` or `:candidate` need not be a step-down: followers do that too when they lose their leader.
     return runsOnLeader(file, value) || (!/^(?:nil|candidate)$/.test(value.value) && !isBesideGate(value));
   };
-  return writes.find(clears)?.value ?? [...run].find((e) => stops(e) && runsOnLeader(file, e));
+  return writes.find(clears)?.value ?? [...run].find((e) => stopsProcess(e) && runsOnLeader(file, e));
 }
 
-export const stops = (e: Expr): boolean =>
+export const stopsProcess = (e: Expr): boolean =>
   tagOf(e) === 'stop' || (e.kind === 'call' && /^(?:exit|stop|halt|restart|terminate_child)$/.test(e.name));
 
 /** Follows `e`, which depends on `check`, to the claims that it guards. An undefined item is a use that may be a step-down. */
-function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: Set<Expr>): readonly (Gate | undefined)[] {
+function claimsGuardedBy(
+  file: FileFacts,
+  module: ModuleDef,
+  e: Expr,
+  check: Expr,
+  seen: Set<Expr>,
+): readonly (QuorumGuardedClaim | undefined)[] {
   if (seen.has(e) || isLogged(file, e)) return [];
   seen.add(e);
-  const from = (next: Expr, at = check) => usesOf(file, module, next, at, seen);
+  const from = (next: Expr, at = check) => claimsGuardedBy(file, module, next, at, seen);
   const parent = parentOf(file, e);
   if (!parent) {
     const def = functionClauseOf(file, e)?.def;
@@ -103,7 +109,7 @@ function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: 
     return parent.pattern.kind === 'variable' ? usesOfPattern(file, parent.pattern).flatMap((use) => from(use)) : [undefined];
   if (parent.kind === 'block') return parent.body.at(-1) === e ? from(parent) : [undefined];
   if (parent.kind === 'pair') {
-    const isRole = parent.key.kind === 'atom' && (namesLeader(parent.key.value) || parent.key.value === 'role');
+    const isRole = parent.key.kind === 'atom' && (isLeaderName(parent.key.value) || parent.key.value === 'role');
     return [isRole && !runsOnLeader(file, parent) ? { check, claim: parent } : undefined];
   }
   const branch = branchDecidedBy(file, parent, e);
@@ -119,7 +125,7 @@ function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: 
 const isPure = (file: FileFacts, e: Extract<Expr, { kind: 'call' }>): boolean =>
   calledFunction(file, e) !== undefined ||
   /^(?:Enum|List|Node|Logger)$/.test(e.module ?? '') ||
-  doesAny(e, 'reads rows') ||
+  hasAnyEffect(e, 'reads rows') ||
   (e.module === 'Kernel' && !/^(?:send|exit|raise)$/.test(e.name));
 
 /** Returns the branches that `e` selects among, if it is a condition, a `case` subject or a clause guard. */
@@ -158,29 +164,31 @@ function endsLeadership(file: FileFacts, module: ModuleDef, run: ReadonlySet<Exp
         (place.kind === 'whole'
           ? isOther(value) && !/^(?:variable|map)$/.test(value.kind) && fieldsSetBy(file, value).length === 0
           : isOther(at) || (isOther(value) && value.kind === 'atom')),
-    ) || [...run].some((e) => isOther(e) && (stops(e) || isUnknown(e)))
+    ) || [...run].some((e) => isOther(e) && (stopsProcess(e) || isUnknown(e)))
   );
 }
 
 /** Whether a current leader may run `e`. False if it runs only in `init/1`, on followers, or after the leader is lost. */
 export function runsOnLeader(file: FileFacts, e: Expr): boolean {
-  const callers = (site: Expr) => causesOf(file, site);
-  return someWay(e, { callers, stopAt: (site) => isEntryOfLeader(file, site), limits: { hops: 4 } }).answer !== 'no';
+  const callers = (site: Expr) => callersAndSendersOf(file, site);
+  return someCallPath(e, { callers, stopAt: (site) => mayLeaderEnter(file, site), limits: { hops: 4 } }).answer !== 'no';
 }
 
 /** Whether a current leader may enter the function and reach `e`. Undefined if that depends on the callers. */
-function isEntryOfLeader(file: FileFacts, e: Expr): boolean | undefined {
+function mayLeaderEnter(file: FileFacts, e: Expr): boolean | undefined {
   const own = functionClauseOf(file, e);
   if (!own || own.def.name === 'init') return false;
   const { patterns, guard } = own.clause;
-  const found = reasonOf(file, e);
+  const found = takeoverReasonOf(file, e);
   // If `e` is part of the leader-loss condition itself, it runs whatever the outcome.
   const reason = found && contains(found.range, e.range) ? lossMessageOf(file, own) : found;
   const state = patterns.slice(1).flatMap((pattern) => [...descendants(pattern)]);
   const isForAll = reason === patterns[0] && !guard && state.every(({ kind }) => kind === 'variable') && tagOf(reason) !== 'DOWN';
-  const isForLeader = state.some((part) => isAtom(part, 'true') || (part.kind === 'atom' && role.test(part.value) && !isKey(file, part)));
+  const isForLeader = state.some(
+    (part) => isAtom(part, 'true') || (part.kind === 'atom' && leaderRolePattern.test(part.value) && !isKey(file, part)),
+  );
   if (reason && !isForAll && !isForLeader) return false;
-  return (own.def.kind === 'def' && own.def.name !== 'handle_continue') || causesOf(file, e).length === 0 || undefined;
+  return (own.def.kind === 'def' && own.def.name !== 'handle_continue') || callersAndSendersOf(file, e).length === 0 || undefined;
 }
 
 export function isKey(file: FileFacts, e: Expr): boolean {

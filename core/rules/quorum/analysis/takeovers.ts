@@ -1,6 +1,6 @@
 /** Takeovers: claims to lead that are made because the leader is silent, or because no better node is visible. */
 
-import { waysTo } from '../../../analysis/solver/ways';
+import { callPathsTo } from '../../../analysis/solver/call-paths';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathOf } from '../../../analysis/values/bindings';
 import { premisesOf } from '../../../analysis/values/control-dependence';
@@ -9,12 +9,12 @@ import {
   clausesCalledBy,
   definitionOf,
   definitionsOf,
+  dependenciesInFileOf,
   exprsRunBy,
-  ingredientsOf,
   localCallsOf,
   resultsOf,
 } from '../../../analysis/values/data-flow';
-import { timers } from '../../../analysis/values/known-functions';
+import { timerFunctions } from '../../../analysis/values/known-functions';
 import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import {
@@ -42,8 +42,8 @@ import {
   tagOf,
   tupleItems,
 } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
-import { claimsIn, isClaim, isThisNode, mentionsRole, role, takesRole } from './claims';
+import { hasAnyEffect } from '../../../libraries/functions';
+import { claimsIn, isClaim, isThisNode, leaderRolePattern, mentionsRole, takesRole } from './claims';
 
 export interface Takeover {
   readonly claim: Expr;
@@ -58,16 +58,16 @@ const hopLimit = 3;
 
 /** Returns one takeover per distinct `reason`. */
 export function takeoversIn(file: FileFacts): readonly Takeover[] {
-  return [...groupBy(waysToClaims(file), ({ reason }) => reason).values()].flatMap((ways) => ways.slice(0, 1));
+  return [...groupBy(takeoverPathsIn(file), ({ reason }) => reason).values()].flatMap((ways) => ways.slice(0, 1));
 }
 
 /** Returns a takeover for each call path to each claim. `path` goes from the site down to the claim. */
-export const waysToClaims = onceFor((file: FileFacts): readonly (Takeover & { readonly path: readonly Expr[] })[] =>
+export const takeoverPathsIn = onceFor((file: FileFacts): readonly (Takeover & { readonly path: readonly Expr[] })[] =>
   claimsIn(file).flatMap((claim) => {
-    const stopAt = (site: Expr) => (staysLeader(file, site) ? false : reasonOf(file, site) ? true : undefined);
-    return [...waysTo([claim], { callers: (site) => causesOf(file, site), stopAt, limits: { hops: hopLimit } })].flatMap(
+    const stopAt = (site: Expr) => (runsOnlyAsLeader(file, site) ? false : takeoverReasonOf(file, site) ? true : undefined);
+    return [...callPathsTo([claim], { callers: (site) => callersAndSendersOf(file, site), stopAt, limits: { hops: hopLimit } })].flatMap(
       ({ site, path, end }) => {
-        const reason = end === 'found' && reasonOf(file, site);
+        const reason = end === 'found' && takeoverReasonOf(file, site);
         return reason ? { claim, site, reason, path } : [];
       },
     );
@@ -75,7 +75,7 @@ export const waysToClaims = onceFor((file: FileFacts): readonly (Takeover & { re
 );
 
 /** Whether the code runs only while this node already leads, and so is not a takeover. */
-function staysLeader(file: FileFacts, site: Expr): boolean {
+function runsOnlyAsLeader(file: FileFacts, site: Expr): boolean {
   const own = functionClauseOf(file, site);
   const premises = [...(own?.clause.patterns.slice(1).slice(-1) ?? []), ...premisesOf(file, site)];
   return own !== undefined && (keepsLeading(own, file) || premises.some((e) => requiresRole(file, e)));
@@ -99,15 +99,15 @@ const keepsLeading = onceFor(({ def, clause }: FunctionClause, file: FileFacts):
 );
 
 /** Caps the callers and senders per clause, because each claim visits all of them. */
-const maxCauses = 100;
+const maxCallersAndSenders = 100;
 
 /** Returns the code that triggers the clause around `e`: local calls to it, or places where the module sends its message. */
-export function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
+export function callersAndSendersOf(file: FileFacts, e: Expr): readonly Expr[] {
   const clause = functionClauseOf(file, e);
-  return clause ? causesOfClause(clause, file).slice(0, maxCauses) : [];
+  return clause ? callersAndSendersOfClause(clause, file).slice(0, maxCallersAndSenders) : [];
 }
 
-const causesOfClause = onceFor((clause: FunctionClause, file: FileFacts): readonly Expr[] => {
+const callersAndSendersOfClause = onceFor((clause: FunctionClause, file: FileFacts): readonly Expr[] => {
   const [message, content] = clause.clause.patterns;
   if (isAtom(message, 'state_timeout') && content?.kind === 'atom') {
     return exprsIn(file, clause.def.module).filter(
@@ -126,33 +126,38 @@ const causesOfClause = onceFor((clause: FunctionClause, file: FileFacts): readon
 });
 
 /** Returns the condition or pattern that makes `site` run when the leader seems to be gone or no higher-ranked node is visible. */
-export function reasonOf(file: FileFacts, site: Expr): Expr | undefined {
+export function takeoverReasonOf(file: FileFacts, site: Expr): Expr | undefined {
   const reason = firstFound(branchesAround(file, site), ({ branch, within }) => reasonOfBranch(file, branch, within));
   const clause = functionClauseOf(file, site);
   if (reason || !clause) return reason;
   const { guard } = clause.clause;
-  return lossMessageOf(file, clause) ?? (guard && saysGone(file, guard, true) ? guard : undefined);
+  return lossMessageOf(file, clause) ?? (guard && impliesLeaderGone(file, guard, true) ? guard : undefined);
 }
 
 function reasonOfBranch(file: FileFacts, branch: Expr, within: Expr): Expr | undefined {
-  if (branch.kind === 'if') return saysGone(file, branch.condition, within === branch.consequent) ? branch.condition : undefined;
+  if (branch.kind === 'if') return impliesLeaderGone(file, branch.condition, within === branch.consequent) ? branch.condition : undefined;
   if (branch.kind === 'receive' && within === branch.after?.body) return branch.after.timeout;
   if (branch.kind === 'with') {
     const steps = branch.steps.filter((step) => step.kind === 'arrow');
     const failed = within.kind === 'clause' ? within.patterns[0] : undefined;
     return steps.find((step) =>
-      failed ? answersGone(file, step.value, failed, [step.pattern]) : answersGone(file, step.value, step.pattern),
+      failed ? matchImpliesLeaderGone(file, step.value, failed, [step.pattern]) : matchImpliesLeaderGone(file, step.value, step.pattern),
     );
   }
   const pattern = within.kind === 'clause' ? within.patterns.at(-1) : undefined;
   if (!pattern) return undefined;
-  if (branch.kind === 'receive') return saysLost(pattern) ? pattern : undefined;
+  if (branch.kind === 'receive') return isLossMessage(pattern) ? pattern : undefined;
   if (branch.kind === 'try') return !branch.otherwise.includes(within as Clause) && isProbe(file, branch.body) ? pattern : undefined;
   if (branch.kind !== 'cond' && branch.kind !== 'case') return undefined;
   const earlier = branch.clauses.slice(0, branch.clauses.indexOf(within as Clause)).flatMap(({ patterns }) => patterns);
-  if (branch.kind === 'cond') return saysGone(file, pattern, true) ? pattern : earlier.find((other) => saysGone(file, other, false));
+  if (branch.kind === 'cond')
+    return impliesLeaderGone(file, pattern, true) ? pattern : earlier.find((other) => impliesLeaderGone(file, other, false));
   const { guard } = within as Clause;
-  return answersGone(file, branch.subject, pattern, earlier) ? branch.subject : guard && saysGone(file, guard, true) ? guard : undefined;
+  return matchImpliesLeaderGone(file, branch.subject, pattern, earlier)
+    ? branch.subject
+    : guard && impliesLeaderGone(file, guard, true)
+      ? guard
+      : undefined;
 }
 
 /** The pattern of a function clause that matches a timeout, a lost node or a failed call. */
@@ -160,18 +165,21 @@ export function lossMessageOf(file: FileFacts, clause: FunctionClause): Expr | u
   const { name, arity } = clause.def;
   const [first, second] = clause.clause.patterns;
   if (!first || name === 'handle_call') return undefined;
-  if (saysLost(first) || (name === 'handle_info' && isWatchdog(file, clause, first))) return first;
+  if (isLossMessage(first) || (name === 'handle_info' && isWatchdog(file, clause, first))) return first;
   // `:gen_statem` passes the type of the event first.
-  return arity >= 3 && atomOrTagOf(first) === 'info' && second && saysLost(second) ? second : undefined;
+  return arity >= 3 && atomOrTagOf(first) === 'info' && second && isLossMessage(second) ? second : undefined;
 }
 
 /** Matches a loss message such as `{:nodedown, node}`, `{:DOWN, …}`, `:timeout`, `:heartbeat_missed`, `:leader_down` or `:pang`. */
-function saysLost(message: Expr): boolean {
-  if (message.kind === 'match') return saysLost(message.pattern) || saysLost(message.value);
+function isLossMessage(message: Expr): boolean {
+  if (message.kind === 'match') return isLossMessage(message.pattern) || isLossMessage(message.value);
   const tag = atomOrTagOf(message) ?? '';
   const words = wordsIn(tag);
   if (/^(?:node_?down|DOWN|pang|badrpc)$/.test(tag) || words.includes('timeout')) return true;
-  return words.some((word) => role.test(word) || heartbeat.test(word)) && words.some((word) => gone.test(word));
+  return (
+    words.some((word) => leaderRolePattern.test(word) || heartbeatWordPattern.test(word)) &&
+    words.some((word) => lossWordPattern.test(word))
+  );
 }
 
 /** The calls in a module that send this message after a delay. */
@@ -179,7 +187,7 @@ export function timersFor(file: FileFacts, clause: FunctionClause, message: Expr
   const tag = atomOrTagOf(message);
   return tag === undefined
     ? []
-    : callsTo(file, timers, clause.def.module).filter(({ args }) => args.some((arg) => atomOrTagOf(arg) === tag));
+    : callsTo(file, timerFunctions, clause.def.module).filter(({ args }) => args.some((arg) => atomOrTagOf(arg) === tag));
 }
 
 /**
@@ -189,52 +197,56 @@ export function timersFor(file: FileFacts, clause: FunctionClause, message: Expr
 function isWatchdog(file: FileFacts, clause: FunctionClause, message: Expr): boolean {
   const { module } = clause.def;
   if (timersFor(file, clause, message).length === 0) return false;
-  const hears = (e: Expr) => e.kind === 'atom' && hasWord(e.value, heartbeat);
+  const hears = (e: Expr) => e.kind === 'atom' && hasWord(e.value, heartbeatWordPattern);
   return callsTo(file, ['Process.cancel_timer', ':erlang.cancel_timer'], module).length > 0 && exprsIn(file, module).some(hears);
 }
 
-const gone = /^(?:dead|down|lost|unreachable|timeout|timed|no|gone|missing|missed|expired|stale|silent|failed|unresponsive|overdue)$/;
-const present = /^(?:alive|reachable|connected|up|healthy|responsive|responding|responds|available|present|fresh|recent(?:ly)?)$/;
-const heartbeat = /^(?:heartbeats?|beats?|hb|pings?|pongs?|keepalive)$/;
+const lossWordPattern =
+  /^(?:dead|down|lost|unreachable|timeout|timed|no|gone|missing|missed|expired|stale|silent|failed|unresponsive|overdue)$/;
+const aliveWordPattern = /^(?:alive|reachable|connected|up|healthy|responsive|responding|responds|available|present|fresh|recent(?:ly)?)$/;
+const heartbeatWordPattern = /^(?:heartbeats?|beats?|hb|pings?|pongs?|keepalive)$/;
 /** Matches words in the names of values that measure silence, such as `last_seen` or `missed`. */
-const silence = /^(?:seen|heard|contact|missed|misses|failures|silence|silent)$/;
+const silenceWordPattern = /^(?:seen|heard|contact|missed|misses|failures|silence|silent)$/;
 /** Matches atoms that signal a missing process or an unreachable node. */
-const absence = /^(?:nil|undefined|pang|error|noproc|timeout|nodedown|badrpc|down|dead|unreachable|exit)$/;
+const absenceAtomPattern = /^(?:nil|undefined|pang|error|noproc|timeout|nodedown|badrpc|down|dead|unreachable|exit)$/;
 
 /** Whether the condition evaluating to `holds` means that the leader is gone, or that no higher-ranked node is visible. */
-function saysGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): boolean {
-  if (e.kind === 'unary' && (e.operator === 'not' || e.operator === '!')) return saysGone(file, e.operand, !holds, hops);
+function impliesLeaderGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): boolean {
+  if (e.kind === 'unary' && (e.operator === 'not' || e.operator === '!')) return impliesLeaderGone(file, e.operand, !holds, hops);
   if (e.kind === 'binary') {
-    if (/^(?:and|or|&&|\|\|)$/.test(e.operator)) return saysGone(file, e.left, holds, hops) || saysGone(file, e.right, holds, hops);
-    if (e.operator === 'in' || e.operator === 'not in') return (e.operator === 'in') !== holds && isPeer(file, e.left, e.right);
+    if (/^(?:and|or|&&|\|\|)$/.test(e.operator))
+      return impliesLeaderGone(file, e.left, holds, hops) || impliesLeaderGone(file, e.right, holds, hops);
+    if (e.operator === 'in' || e.operator === 'not in')
+      return (e.operator === 'in') !== holds && isLeaderOrNodeMembershipTest(file, e.left, e.right);
     if (/^[<>]=?$/.test(e.operator)) return measuresSilence(file, e);
-    return /^[!=]==?$/.test(e.operator) && comparesGone(file, e.left, e.right, e.operator.startsWith('=') === holds);
+    return /^[!=]==?$/.test(e.operator) && equalityImpliesLeaderGone(file, e.left, e.right, e.operator.startsWith('=') === holds);
   }
   if (e.kind === 'call') {
     const [first, second] = e.args;
     if (e.name === 'is_nil' && first) return holds && mentionsRole(first);
-    if (e.name === 'member?' && first && second) return !holds && isPeer(file, second, first);
+    if (e.name === 'member?' && first && second) return !holds && isLeaderOrNodeMembershipTest(file, second, first);
     if (e.module === 'Node' && e.name === 'connect') return !holds;
-    if (e.module === 'Enum' && e.name === 'empty?' && first) return holds && areBetterNodes(file, first);
+    if (e.module === 'Enum' && e.name === 'empty?' && first) return holds && isRivalNodeList(file, first);
     if (e.module === 'Enum' && /^(?:all|any)\?$/.test(e.name) && ranksAgainstSelf(file, e)) return holds === (e.name === 'all?');
   }
   const words = [...wordsOf(e)];
-  if (words.some((word) => role.test(word) || heartbeat.test(word))) {
-    if (words.some((word) => gone.test(word))) return holds;
-    if (words.some((word) => present.test(word))) return !holds;
+  if (words.some((word) => leaderRolePattern.test(word) || heartbeatWordPattern.test(word))) {
+    if (words.some((word) => lossWordPattern.test(word))) return holds;
+    if (words.some((word) => aliveWordPattern.test(word))) return !holds;
     // A falsy leader value means that there is none: `if leader, do: …, else: become_leader()`.
     const isValue = e.kind === 'variable' || e.kind === 'field' || e.kind === 'access';
     if (isValue && mentionsRole(e) && !/^is_|\?$/.test('name' in e ? e.name : '')) return !holds;
   }
   const definitions = hops > 0 ? definitionsOf(file, e).flatMap(resultsOf) : [];
-  return definitions.some((definition) => saysGone(file, definition, holds, hops - 1));
+  return definitions.some((definition) => impliesLeaderGone(file, definition, holds, hops - 1));
 }
 
-const isPeer = (file: FileFacts, node: Expr, list: Expr): boolean => mentionsRole(node) || mayComeFrom(file, list, 'nodes');
+const isLeaderOrNodeMembershipTest = (file: FileFacts, node: Expr, list: Expr): boolean =>
+  mentionsRole(node) || mayComeFrom(file, list, 'nodes');
 
 /** Whether the comparison tests the age of the last heartbeat, or the number of missed ones. */
 function measuresSilence(file: FileFacts, comparison: Expr): boolean {
-  const names = ingredientsOf(file, comparison).flatMap((e) =>
+  const names = dependenciesInFileOf(file, comparison).flatMap((e) =>
     /^(?:variable|field|attribute)$/.test(e.kind) && 'name' in e ? e.name : [],
   );
   // Include pattern keys: in `%{missed: n}`, only the key has a meaningful name.
@@ -242,17 +254,17 @@ function measuresSilence(file: FileFacts, comparison: Expr): boolean {
     const last = pathOf(file, e).at(-1);
     return last?.step === 'key' ? last.key : [];
   });
-  return [...names, ...keys].flatMap(wordsIn).some((word) => heartbeat.test(word) || silence.test(word));
+  return [...names, ...keys].flatMap(wordsIn).some((word) => heartbeatWordPattern.test(word) || silenceWordPattern.test(word));
 }
 
-function comparesGone(file: FileFacts, left: Expr, right: Expr, areEqual: boolean): boolean {
+function equalityImpliesLeaderGone(file: FileFacts, left: Expr, right: Expr, areEqual: boolean): boolean {
   for (const [value, other] of bothOrders({ left, right })) {
     if (isAtom(other, 'pong')) return !areEqual;
     if (!areEqual) continue;
-    if (other.kind === 'atom' && absence.test(other.value)) return mentionsRole(value) || other.value === 'pang';
-    if (isEmptyList(other)) return areBetterNodes(file, value);
+    if (other.kind === 'atom' && absenceAtomPattern.test(other.value)) return mentionsRole(value) || other.value === 'pang';
+    if (isEmptyList(other)) return isRivalNodeList(file, value);
     if (other.kind === 'integer' && other.value === 0)
-      return value.kind === 'call' && value.args[0] !== undefined && areBetterNodes(file, value.args[0]);
+      return value.kind === 'call' && value.args[0] !== undefined && isRivalNodeList(file, value.args[0]);
   }
   // Match a test that the lost node was the leader, such as `node == state.leader` in a `:nodedown` clause.
   const clause = functionClauseOf(file, left);
@@ -267,31 +279,31 @@ function comparesGone(file: FileFacts, left: Expr, right: Expr, areEqual: boolea
 }
 
 /** Whether a value that matches the pattern, and none of the `earlier` ones, means that the leader is gone. */
-function answersGone(file: FileFacts, subject: Expr, pattern: Expr, earlier: readonly Expr[] = []): boolean {
-  if (isEmptyList(pattern)) return areBetterNodes(file, subject);
+function matchImpliesLeaderGone(file: FileFacts, subject: Expr, pattern: Expr, earlier: readonly Expr[] = []): boolean {
+  if (isEmptyList(pattern)) return isRivalNodeList(file, subject);
   if (pattern.kind === 'variable') {
     const tags = earlier.map((other) => atomOrTagOf(other) ?? '');
-    if (tags.includes('true')) return saysGone(file, subject, false);
+    if (tags.includes('true')) return impliesLeaderGone(file, subject, false);
     return tags.includes('pong') || (tags.includes('ok') && isProbe(file, subject));
   }
   const tag = atomOrTagOf(pattern) ?? '';
-  if (tag === 'true' || tag === 'false') return saysGone(file, subject, tag === 'true');
+  if (tag === 'true' || tag === 'false') return impliesLeaderGone(file, subject, tag === 'true');
   if (tag === 'nil' && subject.kind === 'call' && subject.name === 'find' && ranksAgainstSelf(file, subject)) return true;
-  return absence.test(tag) && (tag === 'pang' || tag === 'badrpc' || isProbe(file, subject));
+  return absenceAtomPattern.test(tag) && (tag === 'pang' || tag === 'badrpc' || isProbe(file, subject));
 }
 
 /** Whether `e` seems to query the leader or another node. */
 const isProbe = (file: FileFacts, e: Expr): boolean =>
-  mentionsRole(e) || callsBelow(definitionOf(file, e)).some((part) => doesAny(part, 'runs on other nodes'));
+  mentionsRole(e) || callsBelow(definitionOf(file, e)).some((part) => hasAnyEffect(part, 'runs on other nodes'));
 
 /** Whether `e` lists the nodes that could lead instead: the visible nodes, or those ranked against this one, as in the bully algorithm. */
-function areBetterNodes(file: FileFacts, e: Expr): boolean {
+function isRivalNodeList(file: FileFacts, e: Expr): boolean {
   return mayComeFrom(file, e, 'nodes') || ranksAgainstSelf(file, e);
 }
 
 /** Like `comparesWithSelf`, but also true for a value derived from such a comparison, such as the higher nodes that answer a ping. */
 const ranksAgainstSelf = (file: FileFacts, e: Expr): boolean =>
-  comparesWithSelf(file, definitionOf(file, e, 1)) || ingredientsOf(file, e).some((part) => isOrderedWithSelf(file, part));
+  comparesWithSelf(file, definitionOf(file, e, 1)) || dependenciesInFileOf(file, e).some((part) => isOrderedWithSelf(file, part));
 
 export const isOrderedWithSelf = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && (isThisNode(file, e.left) || isThisNode(file, e.right));

@@ -1,7 +1,7 @@
 /** Edits that add a periodic leadership check to a `GenServer`, and handle its other timers that still fire after a role change. */
 
 import { bodiesOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import { timers } from '../../../analysis/values/known-functions';
+import { timerFunctions } from '../../../analysis/values/known-functions';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import {
   atomsIn,
@@ -21,12 +21,12 @@ import { addCallbackClause } from '../../../lint/edits/definitions';
 import { contains, type TextEdit } from '../../../text/positions';
 import { isKey } from '../analysis/step-downs';
 import { bodyAround } from '../analysis/takeovers';
-import type { Slot } from './role';
+import type { RoleSlot } from './role';
 
 export const checkMessageOf = (file: FileFacts, module: ModuleDef): string =>
   atomsIn(module, file).has('check_leader') ? ':check_leadership' : ':check_leader';
 
-export const checkAgain = (message: string): string => `Process.send_after(self(), ${message}, 500)`;
+export const scheduleCheckCode = (message: string): string => `Process.send_after(self(), ${message}, 500)`;
 
 /** Adds a `handle_info/2` clause that runs `check` on `message`, and sends that message from `init/1`. */
 export function checkEdits(file: FileFacts, module: ModuleDef, message: string, check: string): readonly TextEdit[] | undefined {
@@ -55,13 +55,13 @@ export function serverTimeoutOf(file: FileFacts, module: ModuleDef): Expr | unde
 
 /** Returns the module's calls that send an atom message, immediately or through a timer. */
 export function atomsSentIn(file: FileFacts, module: ModuleDef): readonly { readonly call: Call; readonly message: string }[] {
-  return callsTo(file, [...timers, ':timer.send_interval', 'Kernel.send'], module).flatMap((call) => {
+  return callsTo(file, [...timerFunctions, ':timer.send_interval', 'Kernel.send'], module).flatMap((call) => {
     const message = call.args.find((arg) => arg.kind === 'atom')?.value;
     return message === undefined ? [] : { call, message };
   });
 }
 
-const branches = ({ kind }: Expr): boolean => /^(?:if|case|cond)$/.test(kind);
+const isBranching = ({ kind }: Expr): boolean => /^(?:if|case|cond)$/.test(kind);
 
 /** The message of the `handle_info/2` around `e`, if a timer of the module sends it. */
 export function timerMessageOf(file: FileFacts, e: Expr): string | undefined {
@@ -80,8 +80,8 @@ export function isPeriodic(file: FileFacts, e: Expr, site?: Expr): boolean {
   const bodies = [own.clause.body, ...(site ? [bodyAround(file, site).body] : [])];
   const always = exprsRunBy(
     file,
-    bodies.flatMap(statementsOf).filter((statement) => !branches(statement)),
-    branches,
+    bodies.flatMap(statementsOf).filter((statement) => !isBranching(statement)),
+    isBranching,
   );
   return atomsSentIn(file, own.def.module).some(
     (send) => send.message === message && (send.call.name === 'send_interval' || always.includes(send.call)),
@@ -93,13 +93,15 @@ export function leftoverTimerEdits(
   file: FileFacts,
   module: ModuleDef,
   promotion: ReadonlySet<Expr>,
-  slot: Slot,
+  slot: RoleSlot,
   timeout: Expr | undefined,
 ): readonly TextEdit[] | undefined {
   const { place, value } = slot.write;
   const sends = atomsSentIn(file, module);
   const init = bodiesOf(findFunction(module, 'init', 1));
-  const atBoot = exprsRunBy(file, init, branches).filter((e) => !init.some((body) => body.kind === 'if' && contains(body.range, e.range)));
+  const atBoot = exprsRunBy(file, init, isBranching).filter(
+    (e) => !init.some((body) => body.kind === 'if' && contains(body.range, e.range)),
+  );
   const ignored = `do: {:noreply, state${timeout ? `, ${codeOf(file, timeout.range)}` : ''}}`;
   const isSelective = ({ clause: { guard, patterns } }: FunctionClause): boolean =>
     guard !== undefined || patterns.slice(1).some((pattern) => [...descendants(pattern)].some((e) => e.kind === 'atom' && !isKey(file, e)));

@@ -2,8 +2,8 @@
 
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingAt } from '../../../analysis/values/bindings';
-import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
-import { settings } from '../../../analysis/values/known-functions';
+import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
+import { settingReaders } from '../../../analysis/values/known-functions';
 import {
   ancestorsOf,
   callsTo,
@@ -16,11 +16,11 @@ import {
   moduleOf,
   textOf,
 } from '../../../elixir/facts';
-import { calledName, callsBelow, descendants, type Expr, hasPart, isAtom } from '../../../elixir/ir';
+import { calledName, callsBelow, containsKind, descendants, type Expr, isAtom } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { codeOf, elixir, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { appAtomOf, mayFixClusterSize } from '../../../lint/edits/settings';
+import { allowsStaticClusterSize, appAtomOf } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { configIn } from '../../../project/config';
@@ -28,7 +28,7 @@ import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 import type { Label } from '../../../text/labels';
 import { overlaps, type TextEdit } from '../../../text/positions';
-import { electsAmongSome } from '../analysis/electorate';
+import { electsAmongSubset } from '../analysis/electorate';
 
 export interface ClusterSize {
   readonly code: string;
@@ -41,44 +41,44 @@ export interface ClusterSize {
 }
 
 /** Builds a label whose caveat joins the non-empty `requests`. */
-export function titleWith(title: string, ...requests: readonly (string | false | undefined)[]): Label {
+export function labelWithCaveats(title: string, ...requests: readonly (string | false | undefined)[]): Label {
   const caveat = requests.filter(Boolean).join(' ');
   return caveat ? { title, caveat } : { title };
 }
 
 /** Builds a template suggestion with the size's `request` in its caveat. Returns none if two edits overlap. */
-export function suggestWith(
+export function suggestWithClusterSize(
   size: ClusterSize | undefined,
   { title, caveat }: Label,
   ...edits: readonly (TextEdit | undefined)[]
 ): readonly Suggestion[] {
   const collide = edits.some((edit, at) => edits.slice(at + 1).some((other) => edit && other && overlaps(edit.range, other.range)));
-  return collide ? [] : suggestTemplate(titleWith(title, size?.request, caveat), ...edits);
+  return collide ? [] : suggestTemplate(labelWithCaveats(title, size?.request, caveat), ...edits);
 }
 
 /** A value that may be the size of the cluster, or the list of its nodes. */
-interface Candidate {
+interface SizeCandidate {
   readonly name: string;
   readonly code: string;
   readonly needsVariable?: boolean;
 }
 
 /** Treats any name but `cluster_size` as a guess for the user to confirm: `:members` may be a team's, and `replica_count` a key's. */
-function sizeFrom({ name, code, needsVariable = false }: Candidate, isLocal: boolean): ClusterSize {
+function sizeFrom({ name, code, needsVariable = false }: SizeCandidate, isLocal: boolean): ClusterSize {
   const isGuess = name !== 'cluster_size';
   const requests = [
     isGuess && `Check that \`${name}\` covers all nodes.`,
-    code.includes(fromVariable) && `Where \`:${name}\` is not configured, set \`CLUSTER_SIZE\` to the number of nodes.`,
+    code.includes(sizeFromEnvCode) && `Where \`:${name}\` is not configured, set \`CLUSTER_SIZE\` to the number of nodes.`,
   ];
   return { code: isGuess ? tabStop(code) : code, isLocal, needsVariable, request: requests.filter(Boolean).join(' ') };
 }
 
 /** Reads the environment variable directly, which works in every Mix environment and without `config/runtime.exs`. The lab sets it. */
-const fromVariable = 'String.to_integer(System.fetch_env!("CLUSTER_SIZE"))';
+const sizeFromEnvCode = 'String.to_integer(System.fetch_env!("CLUSTER_SIZE"))';
 
-const sizeName =
+const sizeNamePattern =
   /^(?:(?:cluster|configured)_size|(?:total|expected)_nodes|(?:expected_)?(?:node|member|replica|voter)_count|num_(?:nodes|replicas))$/;
-const listName = /^(?:(?:cluster|all|expected|configured)_)?(?:nodes|members|voters)$/;
+const nodeListNamePattern = /^(?:(?:cluster|all|expected|configured)_)?(?:nodes|members|voters)$/;
 
 /**
  * Returns a cluster size that the function, module or project already has. Falls back to `CLUSTER_SIZE` if the cluster can have a fixed
@@ -93,9 +93,9 @@ export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts
     sizeAmong(candidates.filter(({ name }) => !ofOneNode.includes(name))),
   );
   if (known) return sizeFrom(known, false);
-  if (!mayFixClusterSize(project)) return undefined;
+  if (!allowsStaticClusterSize(project)) return undefined;
   const request = 'Fill in the number of nodes, or set `CLUSTER_SIZE` on every node: without it, a distributed node raises.';
-  return { code: tabStop(fromVariable), isLocal: false, needsVariable: true, request };
+  return { code: tabStop(sizeFromEnvCode), isLocal: false, needsVariable: true, request };
 }
 
 const isOneNode = (file: FileFacts, e: Expr | undefined): boolean =>
@@ -103,7 +103,7 @@ const isOneNode = (file: FileFacts, e: Expr | undefined): boolean =>
 
 /** Matches a default such as `get_env(:shop, :nodes, [])` or `opts[:size] || 1`, with which each node would be its own majority. */
 const defaultsToOneNode = (file: FileFacts, e: Expr): boolean =>
-  exprsRunBy(file, ingredientsOf(file, e)).some((part) =>
+  exprsRunBy(file, dependenciesInFileOf(file, e)).some((part) =>
     part.kind === 'call'
       ? /^(?:get|get_env|compile_env)$/.test(part.name) && isOneNode(file, part.args.at(-1))
       : part.kind === 'binary' && part.operator === '||' && isOneNode(file, part.right),
@@ -121,16 +121,16 @@ const settingsOfOneNodeIn = (file: FileFacts): readonly string[] =>
 export function electorateSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | undefined {
   const module = moduleOf(file, near);
   const largest = project?.clusterSize?.size ?? Math.max(...(project?.replicas ?? []).map(({ count }) => count));
-  return largest === 2 || (module && electsAmongSome(file, module, project)) ? undefined : clusterSizeAt(file, near, project);
+  return largest === 2 || (module && electsAmongSubset(file, module, project)) ? undefined : clusterSizeAt(file, near, project);
 }
 
-const isFixed = (file: FileFacts, e: Expr): boolean =>
+const isStableClusterValue = (file: FileFacts, e: Expr): boolean =>
   !shrinkingSourceOf(file, e) &&
   !defaultsToOneNode(file, e) &&
-  !ingredientsOf(file, e).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.visible);
+  !dependenciesInFileOf(file, e).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.visible);
 
 /** Finds the cluster size among the function's parameters, or in a field of a callback's state. */
-function sizeInScope(file: FileFacts, near: Expr): Candidate | undefined {
+function sizeInScope(file: FileFacts, near: Expr): SizeCandidate | undefined {
   const clause = functionClauseOf(file, near);
   if (!clause || [...ancestorsOf(file, near)].includes(clause.clause.guard as Expr)) return undefined;
   const parameters = clause.clause.patterns.flatMap((pattern) => [...descendants(pattern)]);
@@ -138,34 +138,40 @@ function sizeInScope(file: FileFacts, near: Expr): Candidate | undefined {
   const inModule = exprsIn(file, clause.def.module);
   // Reject a name that may hold the number of visible nodes rather than the configured size.
   const isTainted = (name: string): boolean =>
-    callsTo(file, [fullNameOf(clause.def)]).some(({ args }) => !args.every((arg) => isFixed(file, arg))) ||
-    inModule.some((e) => e.kind === 'pair' && isAtom(e.key, name) && !isFixed(file, e.value));
-  const parameter = names.find((name) => sizeName.test(name) && !isTainted(name));
+    callsTo(file, [fullNameOf(clause.def)]).some(({ args }) => !args.every((arg) => isStableClusterValue(file, arg))) ||
+    inModule.some((e) => e.kind === 'pair' && isAtom(e.key, name) && !isStableClusterValue(file, e.value));
+  const parameter = names.find((name) => sizeNamePattern.test(name) && !isTainted(name));
   if (parameter) return { name: parameter, code: parameter };
   const state = clause.def.callback ? names.find((name) => name === 'state' || name === 'data') : undefined;
   const keys = inModule.flatMap((e) => (e.kind === 'map' ? e.pairs : [])).flatMap(({ key }) => (key.kind === 'atom' ? key.value : []));
-  const field = state && [...keys, ...(clause.def.module.struct?.keys() ?? [])].find((name) => sizeName.test(name) && !isTainted(name));
+  const field =
+    state && [...keys, ...(clause.def.module.struct?.keys() ?? [])].find((name) => sizeNamePattern.test(name) && !isTainted(name));
   return field ? { name: field, code: `${state}.${field}` } : undefined;
 }
 
-function sizesInModule(file: FileFacts, near: Expr): readonly Candidate[] {
+function sizesInModule(file: FileFacts, near: Expr): readonly SizeCandidate[] {
   const module = moduleOf(file, near);
   if (!module) return [];
-  const attributes = [...module.attributes].filter(([, [value]]) => value && value.range.end < near.range.start && isFixed(file, value));
-  const functions = module.functions.filter(
-    (def) => def.arity === 0 && def !== functionClauseOf(file, near)?.def && def.clauses.every(({ clause }) => isFixed(file, clause.body)),
+  const attributes = [...module.attributes].filter(
+    ([, [value]]) => value && value.range.end < near.range.start && isStableClusterValue(file, value),
   );
-  const reads = callsTo(file, [...settings], module).flatMap((call) => {
+  const functions = module.functions.filter(
+    (def) =>
+      def.arity === 0 &&
+      def !== functionClauseOf(file, near)?.def &&
+      def.clauses.every(({ clause }) => isStableClusterValue(file, clause.body)),
+  );
+  const reads = callsTo(file, [...settingReaders], module).flatMap((call) => {
     const key = call.args[1];
-    const isClosed = !hasPart(call, 'variable');
-    return key?.kind === 'atom' && isClosed && /^(?:get_env|fetch_env!)$/.test(call.name) && isFixed(file, call)
+    const isClosed = !containsKind(call, 'variable');
+    return key?.kind === 'atom' && isClosed && /^(?:get_env|fetch_env!)$/.test(call.name) && isStableClusterValue(file, call)
       ? { name: key.value, code: codeOf(file, call.range) }
       : [];
   });
   return [
     ...attributes.map(([name]) => ({ name, code: `@${name}` })),
     ...functions
-      .filter(({ name }) => sizeName.test(name) || /^(?:configured|expected)_/.test(name))
+      .filter(({ name }) => sizeNamePattern.test(name) || /^(?:configured|expected)_/.test(name))
       .map(({ name, clauses }) => {
         const called = clauses.flatMap(({ clause }) => callsBelow(clause).map(calledName));
         return { name, code: `${name}()`, needsVariable: called.includes('System.fetch_env!') && !called.includes('Node.alive?') };
@@ -174,19 +180,21 @@ function sizesInModule(file: FileFacts, near: Expr): readonly Candidate[] {
   ];
 }
 
-function sizesInConfig(file: FileFacts, project: ProjectFacts | undefined): readonly Candidate[] {
+function sizesInConfig(file: FileFacts, project: ProjectFacts | undefined): readonly SizeCandidate[] {
   if (!project || project.package) return [];
   const app = appAtomOf(file, project);
   const entries = project.config.filter((e) => `:${e.app}` === app && e.keys.length === 1 && isInProduction(e));
   return entries.flatMap(({ keys: [name = ''], environment, conditions }) => {
     if (environment === undefined && conditions === 0) return { name, code: `Application.fetch_env!(${app}, :${name})` };
-    return sizeName.test(name) ? { name, code: `Application.get_env(${app}, :${name}) || ${fromVariable}`, needsVariable: true } : [];
+    return sizeNamePattern.test(name)
+      ? { name, code: `Application.get_env(${app}, :${name}) || ${sizeFromEnvCode}`, needsVariable: true }
+      : [];
   });
 }
 
-function sizeAmong(values: readonly Candidate[]): Candidate | undefined {
-  const size = values.find(({ name }) => sizeName.test(name));
-  const list = values.find(({ name }) => listName.test(name));
+function sizeAmong(values: readonly SizeCandidate[]): SizeCandidate | undefined {
+  const size = values.find(({ name }) => sizeNamePattern.test(name));
+  const list = values.find(({ name }) => nodeListNamePattern.test(name));
   // Peers may be listed with or without this node.
   const peers = values.find(({ name }) => /^(?:cluster_)?peers$/.test(name));
   return (
@@ -217,7 +225,7 @@ export interface QuorumCheck {
  */
 type QuorumOptions = Readonly<Partial<Record<'takesNodes' | 'hasReplies' | 'mayExist', boolean>>>;
 
-export const waitsForReplies = 'While a node is silent, each check waits half a second.';
+export const probeDelayCaveat = 'While a node is silent, each check waits half a second.';
 
 export function quorumCheck(file: FileFacts, near: Expr, { code, isLocal }: ClusterSize, options: QuorumOptions = {}): QuorumCheck {
   const { takesNodes, hasReplies, mayExist } = options;

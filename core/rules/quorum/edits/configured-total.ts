@@ -1,6 +1,6 @@
 /** Replaces the number of visible nodes in a quorum with the configured size. */
 
-import { halfBased } from '../../../analysis/nodes/quorum';
+import { halfThresholdOf } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingOf, isOnlyUse, parameterBehind, usesOf } from '../../../analysis/values/bindings';
 import { argumentsPassedTo, calledFunction, definitionOf, onlyCallOf } from '../../../analysis/values/data-flow';
@@ -9,12 +9,12 @@ import { type FileFacts, isInGuard, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
-import { withoutLeftovers } from '../../../lint/edits/leftovers';
+import { removeUnusedCode } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { Range } from '../../../text/positions';
-import { clusterSizeAt, privateFunction, suggestWith } from './cluster-size';
+import { clusterSizeAt, privateFunction, suggestWithClusterSize } from './cluster-size';
 
 export function configuredTotalSuggestions(file: FileFacts, total: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const counts = countsBehind(file, total, 4);
@@ -27,11 +27,11 @@ export function configuredTotalSuggestions(file: FileFacts, total: Expr, project
   const reader =
     open && addFunction(file, total, `# Only a node without distribution is alone.\n${privateFunction(name, `if ${branches}`)}`);
   const codes = sizes.map(({ code, needsVariable }) => (!needsVariable ? code : reader ? `${name}()` : `if(${branches})`));
-  return suggestWith(
+  return suggestWithClusterSize(
     open ?? sizes[0],
     { title: 'Compute the quorum from the configured cluster size' },
     ...counts.map((count, index) => replaceCode(file, withParentheses(file, count), codes[index] ?? '')),
-    ...withoutLeftovers(file, counts).filter(({ newText }) => newText === '' || !sizes.some(({ isLocal }) => isLocal)),
+    ...removeUnusedCode(file, counts).filter(({ newText }) => newText === '' || !sizes.some(({ isLocal }) => isLocal)),
     ...(reader ? [reader] : []),
   );
 }
@@ -59,7 +59,7 @@ function countsBehind(file: FileFacts, number: Expr, hops: number): readonly Exp
 
 function isOnlyHalved(file: FileFacts, e: Expr): boolean {
   const binding = bindingOf(file, e);
-  return binding !== undefined && usesOf(file, binding).every((use) => halfBased(file, parentOf(file, use) ?? use) !== undefined);
+  return binding !== undefined && usesOf(file, binding).every((use) => halfThresholdOf(file, parentOf(file, use) ?? use) !== undefined);
 }
 
 /** Widens `others` to an enclosing `others + 1`, where the 1 counts this node. */

@@ -25,13 +25,19 @@ export interface Election {
  * The 2.5 s is the worst case: a leader is cut off at the start of a round that it still wins (1 s), pauses (0.5 s), and loses the next
  * round (1 s).
  */
-const handover = '# A cut-off leader steps down within 2.5 seconds, so its successor waits for three.';
+const handoverComment = '# A cut-off leader steps down within 2.5 seconds, so its successor waits for three.';
 
 /**
  * Generates the election code. Pass `hasTimeout` if the module has its own timeout for a silent leader. Otherwise the election waits until
  * distribution drops that node.
  */
-export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, size: ClusterSize, hasTimeout: boolean): Election | undefined {
+export function generateElection(
+  file: FileFacts,
+  module: ModuleDef,
+  near: Expr,
+  size: ClusterSize,
+  hasTimeout: boolean,
+): Election | undefined {
   if (size.isLocal && !size.code.includes('state.')) return undefined;
   const quorum = quorumCheck(file, near, size, { takesNodes: true, hasReplies: true });
   const fresh = (name: string): string => freshName(file, near, name);
@@ -76,7 +82,7 @@ export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, size:
   // instead.
   if (serverTimeoutOf(file, module)) {
     const definitions = elixir`
-      ${handover}
+      ${handoverComment}
       defp ${elected}${parameters} do
         {claim, winner} = ${votes}
 
@@ -94,7 +100,7 @@ export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, size:
   const definitions = elixir`
     defp ${elected}, do: Process.get(:${elected})
 
-    ${handover}
+    ${handoverComment}
     defp ${hold}${parameters} do
       {claim, winner} = ${votes}
       now = System.monotonic_time(:millisecond)

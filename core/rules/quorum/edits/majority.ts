@@ -1,17 +1,17 @@
 /** Edits that change a quorum from half of a total to a majority. */
 
 import {
+  alwaysRequires,
   boundIsUsedOnce,
-  halfBased,
+  canAppendPlusOne,
+  halfThresholdOf,
   isMajorityAfter,
-  isOperand,
-  isWhole,
+  isOperatorExpr,
   namedValuesIn,
-  needsOnly,
   oppositeAtEquality,
   quorumComparisonsIn,
 } from '../../../analysis/nodes/quorum';
-import type { HalfBased, QuorumComparison } from '../../../analysis/nodes/quorum-comparison';
+import type { HalfThreshold, QuorumComparison } from '../../../analysis/nodes/quorum-comparison';
 import { countsNodesWithoutSelf } from '../../../analysis/nodes/visible-nodes';
 import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
@@ -31,7 +31,7 @@ type Project = ProjectFacts | undefined;
  * Suggests a majority only if every other use of the half is the same kind of comparison. As a zero-based index, for example, half is
  * already correct.
  */
-export function majoritySuggestions(file: FileFacts, half: HalfBased | QuorumComparison, project: Project): readonly Suggestion[] {
+export function majoritySuggestions(file: FileFacts, half: HalfThreshold | QuorumComparison, project: Project): readonly Suggestion[] {
   const { bound, total } = half;
   if (!contains(bound.range, total.range)) return [];
   const isExceeded = 'expr' in half && mustExceed(half);
@@ -43,12 +43,12 @@ export function majoritySuggestions(file: FileFacts, half: HalfBased | QuorumCom
   if (roundsDown && children(bound)[0] === total && !isExceeded) {
     const text = textOf(file, bound.range);
     if (bound.kind === 'call' && bound.piped) return suggestFix(title, replace(bound.range, text + pipedIncrement(text)));
-    return rewritten(file, bound, `${bound.kind === 'call' ? code : `(${code})`} + 1`);
+    return suggestReplacement(file, bound, `${bound.kind === 'call' ? code : `(${code})`} + 1`);
   }
   // In `div(length(peers) + 1, 2)`, the `+ 1` counts this node and is not there to round up.
   const addsThisNode = half.needs.length > 1 && [...wordsOf(total)].some((word) => /^(?:peers?|others?|followers?)$/.test(word));
   const size = `${codeOf(file, total.range)}${addsThisNode || countsNodesWithoutSelf(file, total) ? ' + 1' : ''}`;
-  return rewritten(file, bound, `div(${size}, 2)${isExceeded ? '' : ' + 1'}`);
+  return suggestReplacement(file, bound, `div(${size}, 2)${isExceeded ? '' : ' + 1'}`);
 }
 
 /** Whether the count has to exceed the threshold, rather than reach it. */
@@ -61,7 +61,7 @@ export function majorityFix(file: FileFacts, comparison: QuorumComparison, proje
   const { operatorRange, bound } = comparison;
   // The number may also limit how many nodes are asked, and then one more reply would never arrive.
   if (usesOfNumber(file, bound, project, comparison.expr).some((use) => use === 'other' || use === 'index')) return undefined;
-  if (isWhole(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
+  if (canAppendPlusOne(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
     return { title: 'Require one more than half', edits: [insertAt(bound.range.end, ' + 1')] };
   }
   const definition = definitionFix(file, comparison, project);
@@ -78,12 +78,12 @@ function definitionFix(file: FileFacts, comparison: QuorumComparison, project: P
   const { bound, through } = comparison;
   const named = [bound, ...ancestorsOf(file, bound)].map((e) => namedByValue(file).get(e)).find(Boolean);
   const uses = named?.uses() ?? [];
-  const half = named && halfBased(file, named.value);
-  if (!half || !needsOnly(half, 'half') || !uses.some((use) => through.includes(use))) return undefined;
+  const half = named && halfThresholdOf(file, named.value);
+  if (!half || !alwaysRequires(half, 'half') || !uses.some((use) => through.includes(use))) return undefined;
   const reliesOnHalf = (use: Expr): boolean => {
     const parent = parentOf(file, use);
     const other = parent && comparisonByExpr(file).get(parent);
-    return other ? mustExceed(other) || !needsOnly(other, 'half') : isOperand(parent);
+    return other ? mustExceed(other) || !alwaysRequires(other, 'half') : isOperatorExpr(parent);
   };
   if (mustExceed(comparison) || uses.some(reliesOnHalf)) return undefined;
   const [suggestion] = majoritySuggestions(file, comparison, project);
@@ -97,7 +97,7 @@ const namedByValue = onceFor(
 
 const comparisonByExpr = onceFor((file: FileFacts) => new Map(quorumComparisonsIn(file).map((other) => [other.expr, other])));
 
-function rewritten(file: FileFacts, { range }: Expr, code: string): readonly Suggestion[] {
+function suggestReplacement(file: FileFacts, { range }: Expr, code: string): readonly Suggestion[] {
   const isCaptured = file.text[range.start - 1] === '&';
   return suggestFix(title, replaceCode(file, range, isCaptured ? `(${code})` : code));
 }

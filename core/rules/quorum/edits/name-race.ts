@@ -1,7 +1,7 @@
 /** The suggestion for leadership that goes to whoever registers a `:global` name first. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf, textOf } from '../../../elixir/facts';
 import { bothOrders, calledName, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
@@ -12,9 +12,9 @@ import { contains } from '../../../text/positions';
 import { isSelf } from '../analysis/claims';
 import type { NameRace } from '../analysis/name-races';
 import { readsPlace, writesIn } from '../analysis/state-writes';
-import { electorateSizeAt, quorumCheck, suggestWith, waitsForReplies } from './cluster-size';
+import { electorateSizeAt, probeDelayCaveat, quorumCheck, suggestWithClusterSize } from './cluster-size';
 import { promotionAt, startsWork } from './promotion';
-import { holdsName, type Slot, slotsWrittenBy } from './role';
+import { holdsLeaderName, type RoleSlot, slotsWrittenBy } from './role';
 
 /**
  * Suggests adding a majority check to every read of the role. The name still selects one process on each side of a partition. This covers a
@@ -27,7 +27,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   const slots = slotsWrittenBy(file, module, run);
   const effects = new Set([...run].filter((e) => !calledName(e).startsWith(':global.')));
   const exprs = exprsIn(file, module);
-  const isMatched = ({ leading, write: { place } }: Slot): boolean =>
+  const isMatched = ({ leading, write: { place } }: RoleSlot): boolean =>
     place.kind === 'store' ||
     exprs.some((e) => {
       const parent = patternIds(file).has(e.id) && textOf(file, e.range) === leading ? parentOf(file, e) : undefined;
@@ -46,7 +46,8 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   );
   const election = functionClauseOf(file, registration);
   const lookups = exprs.filter(
-    (e) => asksForHolder(file, e) && functionClauseOf(file, e) !== election && !reads.some(({ read }) => contains(e.range, read.range)),
+    (e) =>
+      testsNameOwnership(file, e) && functionClauseOf(file, e) !== election && !reads.some(({ read }) => contains(e.range, read.range)),
   );
   const all = [...reads.map(({ read }) => read), ...lookups];
   const [first] = all;
@@ -61,7 +62,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
     const parent = parentOf(file, read);
     if (slot.leading === 'true' && parent?.kind !== 'call') return gated(read);
     if (parent?.kind === 'binary' && parent.operator === '==' && textOf(file, parent.right.range) === slot.leading) return gated(parent);
-    const otherwise = holdsName(slot) || slot.following === 'nil' ? '' : `, else: ${slot.following}`;
+    const otherwise = holdsLeaderName(slot) || slot.following === 'nil' ? '' : `, else: ${slot.following}`;
     // Falling back to `nil` is safe only in a comparison, or in a reply that is already `nil` while there is no leader.
     const mayBeNil = writesIn(module, file).some(({ place, value }) => place.id === slot.write.place.id && isAtom(value, 'nil'));
     const takesNil = parent?.kind === 'binary' ? /^[!=]==?$/.test(parent.operator) : tagOf(parent) === 'reply' && mayBeNil;
@@ -69,16 +70,16 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
     return replaceCode(file, read.range, `if(${quorum.call()}, do: ${codeOf(file, read.range)}${otherwise})`);
   });
   const comment = '# Each side of a partition can register the name, but only one has a majority.';
-  const title = { title: 'Lead only while a majority replies', caveat: `Check the role before each job. ${waitsForReplies}` };
-  return suggestWith(size, title, ...edits, ...lookups.map(gated), addFunction(file, first, `${comment}\n${quorum.definition}`));
+  const title = { title: 'Lead only while a majority replies', caveat: `Check the role before each job. ${probeDelayCaveat}` };
+  return suggestWithClusterSize(size, title, ...edits, ...lookups.map(gated), addFunction(file, first, `${comment}\n${quorum.definition}`));
 }
 
 /** Matches `:global.whereis_name(:leader) == self()` or `node(holder) == node()`. */
-const asksForHolder = (file: FileFacts, e: Expr): boolean =>
+const testsNameOwnership = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'binary' &&
   e.operator === '==' &&
   bothOrders(e).some(
     ([one, other]) =>
       (isSelf(file, one) || calledName(one) === 'Process.whereis') &&
-      ingredientsOf(file, other).some((part) => calledName(part) === ':global.whereis_name'),
+      dependenciesInFileOf(file, other).some((part) => calledName(part) === ':global.whereis_name'),
   );

@@ -14,12 +14,12 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 import { claimsRunBy, isThisNode } from '../analysis/claims';
-import { areGiven, type Pick } from '../analysis/election';
+import { type NodePick, usesConnectedNodesVariable } from '../analysis/election';
 import { losesMembers } from '../analysis/shrinking-members';
 import { runsOnLeader, stepsDownIn } from '../analysis/step-downs';
-import { reasonOf, siteOf, type Takeover, takeoversIn } from '../analysis/takeovers';
-import { electorateSizeAt, quorumCheck, suggestWith, titleWith, waitsForReplies } from './cluster-size';
-import { isKeptFresh, recheckEdits, storedFrom } from './stored-leader';
+import { siteOf, type Takeover, takeoverReasonOf, takeoversIn } from '../analysis/takeovers';
+import { electorateSizeAt, labelWithCaveats, probeDelayCaveat, quorumCheck, suggestWithClusterSize } from './cluster-size';
+import { isRecomputedOnNodeChange, recheckEdits, roleWritesDependingOn } from './stored-leader';
 import { takeoverSuggestions } from './takeover';
 
 type Project = ProjectFacts | undefined;
@@ -28,7 +28,7 @@ type Project = ProjectFacts | undefined;
  * Suggests adding a quorum check through `edit`. Not offered if the server stores the result and does not recompute it when the nodes
  * change.
  */
-function withQuorum(file: FileFacts, at: Expr, pick: Pick, project: Project, edit: (check: string) => TextEdit | undefined) {
+function suggestQuorumCheck(file: FileFacts, at: Expr, pick: NodePick, project: Project, edit: (check: string) => TextEdit | undefined) {
   const size = electorateSizeAt(file, at, project);
   const isKeptByModule = losesMembers(file, pick.collection);
   // If the module has its own candidate list, count only those nodes.
@@ -42,22 +42,22 @@ function withQuorum(file: FileFacts, at: Expr, pick: Pick, project: Project, edi
   const checks = [quorum.call(members && codeOf(file, members.range)), ...(isKeptByModule ? [quorum.call()] : [])];
   const gate = edit(checks.join(' and '));
   const helpers = quorum.isDefined ? [] : [addFunction(file, at, `# Only one side of a partition has a majority.\n${quorum.definition}`)];
-  const stored = storedFrom(file, at, pick.at);
+  const stored = roleWritesDependingOn(file, at, pick.at);
   // A check that runs only at boot would always fail, because a node starts without its peers.
-  if (stored.length === 0 && !runsOnLeader(file, at) && !reasonOf(file, at)) return [];
+  if (stored.length === 0 && !runsOnLeader(file, at) && !takeoverReasonOf(file, at)) return [];
   const again = isKeptByModule && 'Elect again whenever a node joins, or there is no leader after a partition.';
   const recheck = gate && recheckEdits(file, at, gate, stored.length > 0);
-  if (!recheck || !stored.every((write) => isKeptFresh(file, write))) return [];
-  const title = titleWith('Lead only while a majority replies', again, !hasReplies && waitsForReplies);
-  return suggestWith(size, title, gate, ...recheck, ...helpers);
+  if (!recheck || !stored.every((write) => isRecomputedOnNodeChange(file, write))) return [];
+  const title = labelWithCaveats('Lead only while a majority replies', again, !hasReplies && probeDelayCaveat);
+  return suggestWithClusterSize(size, title, gate, ...recheck, ...helpers);
 }
 
 /** Suggests a quorum check for `node() == hd(nodes)` or an equivalent `case`. */
-export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: Pick, project: Project): readonly Suggestion[] {
+export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: NodePick, project: Project): readonly Suggestion[] {
   // If the test leads to a takeover, the edit must also add a step-down.
   const takeover = takeoverDecidedBy(file, e);
   if (takeover) return takeoverSuggestions(file, takeover, project);
-  return withQuorum(file, e, pick, project, (check) => {
+  return suggestQuorumCheck(file, e, pick, project, (check) => {
     if (e.kind === 'case') return guardedCase(file, e, check);
     const parent = parentOf(file, e);
     if (e.kind !== 'binary' || e === pick.at || (parent?.kind === 'clause' && parent.guard === e)) return undefined;
@@ -85,12 +85,12 @@ function guardedCase(file: FileFacts, e: Case, check: string): TextEdit | undefi
  * Suggests a quorum check for `… |> Kernel.==(node())`. A value that is the leader's name gets no edit: without a majority it would be
  * `nil`.
  */
-export function pipedComparisonSuggestions(file: FileFacts, value: Expr, pick: Pick, project: Project): readonly Suggestion[] {
+export function pipedComparisonSuggestions(file: FileFacts, value: Expr, pick: NodePick, project: Project): readonly Suggestion[] {
   const isComparison = value.kind === 'call' && /^===?$/.test(value.name) && value.args.some((arg) => isThisNode(file, arg));
-  if (!isComparison || areGiven(pick.collection)) return [];
+  if (!isComparison || usesConnectedNodesVariable(pick.collection)) return [];
   const code = codeOf(file, value.range);
   const operand = code.includes('\n') ? indented(`\n${code}`, '  ') : ` ${code}`;
-  return withQuorum(file, value, pick, project, (check) => replaceCode(file, value.range, `${check} and${operand}`));
+  return suggestQuorumCheck(file, value, pick, project, (check) => replaceCode(file, value.range, `${check} and${operand}`));
 }
 
 /** Returns the takeover that the comparison's branches run, directly or through local functions. */
@@ -101,5 +101,5 @@ function takeoverDecidedBy(file: FileFacts, e: Expr): Takeover | undefined {
   const [claim] = claims;
   if (known || !branch || !claim || !moduleOf(file, e)?.behaviours.includes('GenServer')) return known;
   const site = siteOf(file, branch, claim);
-  return site && storedFrom(file, e).length === 0 && !stepsDownIn(file, branch, claim) ? { claim, site, reason: e } : undefined;
+  return site && roleWritesDependingOn(file, e).length === 0 && !stepsDownIn(file, branch, claim) ? { claim, site, reason: e } : undefined;
 }

@@ -1,11 +1,11 @@
 /** Classifies the uses of a number. An edit may add one to it only if all uses stay correct. */
 
-import { halfBased } from '../../../analysis/nodes/quorum';
-import { defineOnward } from '../../../analysis/solver/flow-onward';
+import { halfThresholdOf } from '../../../analysis/nodes/quorum';
+import { defineForwardFlow } from '../../../analysis/solver/flow-onward';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { calledFunction } from '../../../analysis/values/data-flow';
-import { boundIn, type Onward, traceForward, type Uses } from '../../../analysis/values/flow/forward';
-import { each, type Part } from '../../../analysis/values/flow/parts';
+import { type ForwardFlow, type ForwardTrace, patternVariableUses, traceForward } from '../../../analysis/values/flow/forward';
+import { type Part, withPath } from '../../../analysis/values/flow/parts';
 import { isLogged } from '../../../analysis/values/logging';
 import { type FileFacts, fullNameOf, functionClauseOf, groupBy, onceFor, parentOf } from '../../../elixir/facts';
 import { calledName, children, type Expr } from '../../../elixir/ir';
@@ -36,19 +36,19 @@ export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFact
 type LocalUse = NumberUse | { readonly returnedBy: string };
 
 /** All comparisons with one named quorum share this trace. */
-const traceOf = onceFor((number: Expr, file: FileFacts): Uses<LocalUse> => traceForward(file, numberFlow, [[number, []]]));
+const traceOf = onceFor((number: Expr, file: FileFacts): ForwardTrace<LocalUse> => traceForward(file, numberFlow, [[number, []]]));
 
-const usesAlong = ({ sinks, isCut }: Uses<LocalUse>, except?: Expr): readonly LocalUse[] =>
+const usesAlong = ({ sinks, isCut }: ForwardTrace<LocalUse>, except?: Expr): readonly LocalUse[] =>
   isCut ? ['other'] : sinks.flatMap(({ found, at }) => (at.by === except ? [] : found));
 
 const usesOfFieldsIn = (file: FileFacts) =>
   [...groupBy(file.exprs, (e) => e.kind === 'field' && e.name)].map(([name, reads]) => ({
     path: file.path,
     name,
-    uses: usesAlong(traceForward(file, numberFlow, each(reads, []))),
+    uses: usesAlong(traceForward(file, numberFlow, withPath(reads, []))),
   }));
 
-const numberFlow: Onward<LocalUse> = {
+const numberFlow: ForwardFlow<LocalUse> = {
   // Stop at non-local calls. The default flow would lose the index of `Enum.at/2`, since it is not part of the result.
   stopAt: (file, by, { e, path }) =>
     by.kind === 'call' &&
@@ -57,7 +57,7 @@ const numberFlow: Onward<LocalUse> = {
     !(/^(?:Map|Keyword)\.(?:put|get)$/.test(calledName(by)) && by.args[2] === e),
   to(file, { kind, by, e, path }) {
     if (by.kind === 'string' || isLogged(file, e) || path.some((selector) => selector.endsWith(':error'))) return [];
-    if (by.kind === 'attribute-write') return each(readsIn(file).get(`@${by.name}`) ?? [], path);
+    if (by.kind === 'attribute-write') return withPath(readsIn(file).get(`@${by.name}`) ?? [], path);
     // A value under a key may reach another function in the state or a message, so continue at every read of that key.
     const key = path.at(-1);
     const isOption = kind === 'operand' && e.kind === 'list';
@@ -71,10 +71,10 @@ const numberFlow: Onward<LocalUse> = {
   },
 };
 
-const usesOfResult = defineOnward('uses of a number', numberFlow);
+const usesOfResult = defineForwardFlow('uses of a number', numberFlow);
 
 const readsOfKey = onceFor((reads: readonly Expr[], file: FileFacts): readonly Part[] =>
-  reads.flatMap((e): readonly Part[] => (e.kind === 'pair' ? boundIn(file, e.value) : [[e, []]])),
+  reads.flatMap((e): readonly Part[] => (e.kind === 'pair' ? patternVariableUses(file, e.value) : [[e, []]])),
 );
 
 const readsIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => nameReadBy(file, e)));
@@ -93,7 +93,7 @@ function operandUse(file: FileFacts, by: Expr, number: Expr): NumberUse {
   const operands = children(by);
   if (operands[1] === number && /^(?:Enum\.(?:at|fetch!?|drop|slice)|List\.pop_at|Kernel\.elem)$/.test(calledName(by))) return 'index';
   if (operator === '+') return 'added to';
-  if (!/^(?:[<>]=?|[!=]==?)$/.test(operator)) return halfBased(file, by) ? 'halved' : 'other';
+  if (!/^(?:[<>]=?|[!=]==?)$/.test(operator)) return halfThresholdOf(file, by) ? 'halved' : 'other';
   // A comparison with a literal is not a quorum test: `size == 0` checks whether there are other nodes.
   if (operands.some(({ kind }) => kind === 'integer')) return 'other';
   if (/^[!=]/.test(operator)) return 'equalled';

@@ -7,9 +7,9 @@ import { atomOrTagOf, type Call, calledName, type Expr, statementsOf, tagOf } fr
 import { contains } from '../../../text/positions';
 import { claimsIn } from '../analysis/claims';
 import { storeWriteOf, type Write, writesIn } from '../analysis/state-writes';
-import { bodyAround, causesOf, siteOf, timersFor } from '../analysis/takeovers';
+import { bodyAround, callersAndSendersOf, siteOf, timersFor } from '../analysis/takeovers';
 import { atomsSentIn, handlersOf } from './check-timer';
-import { holdsPid, type Slot } from './role';
+import { holdsPid, type RoleSlot } from './role';
 import { shapeOf } from './takeover-fallback';
 
 /**
@@ -17,7 +17,7 @@ import { shapeOf } from './takeover-fallback';
  */
 export function promotionAt(file: FileFacts, site: Expr): readonly Expr[] {
   const own = functionClauseOf(file, site);
-  const handlers = [own, ...causesOf(file, site).map((cause) => functionClauseOf(file, cause))];
+  const handlers = [own, ...callersAndSendersOf(file, site).map((cause) => functionClauseOf(file, cause))];
   const restarts = handlers.flatMap((handler) => {
     const [message] = handler?.def.name === 'handle_info' ? handler.clause.patterns : [];
     return handler && message ? timersFor(file, handler, message) : [];
@@ -28,7 +28,7 @@ export function promotionAt(file: FileFacts, site: Expr): readonly Expr[] {
   return statementsOf(bodyAround(file, site).body).filter((e) => !isRestart(e));
 }
 
-const starting = /^(?:start|resume|enable|activate)/;
+const startVerbPattern = /^(?:start|resume|enable|activate)/;
 
 /** Whether the code, or a message that it sends to the server, may start something that a step-down would have to stop. */
 export function startsWork(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): boolean {
@@ -39,7 +39,7 @@ export function startsWork(file: FileFacts, module: ModuleDef, run: ReadonlySet<
   );
   return (
     [...run].some((e) => e.kind === 'call' && !needsNoUndoing(file, e)) ||
-    later.some((e) => e.kind === 'call' && starting.test(e.name) && !calledFunction(file, e))
+    later.some((e) => e.kind === 'call' && startVerbPattern.test(e.name) && !calledFunction(file, e))
   );
 }
 
@@ -48,7 +48,7 @@ function needsNoUndoing(file: FileFacts, call: Call): boolean {
   if (calledFunction(file, call) || storeWriteOf(call)) return true;
   const [target, ...rest] = call.args;
   const tellsToStart =
-    target !== undefined && calledName(target) !== 'Kernel.self' && rest.some((arg) => starting.test(atomOrTagOf(arg) ?? ''));
+    target !== undefined && calledName(target) !== 'Kernel.self' && rest.some((arg) => startVerbPattern.test(atomOrTagOf(arg) ?? ''));
   if (tellsToStart || /^(?:spawn|start|apply|register|cmd$|shell$)/.test(call.name)) return false;
   return (
     /^(?:Kernel|Logger|IO|Enum|List|Map|MapSet|Keyword|String|Atom|System|DateTime|Node|Process|:erlang|:timer|:telemetry)$/.test(
@@ -58,11 +58,11 @@ function needsNoUndoing(file: FileFacts, call: Call): boolean {
 }
 
 /** Whether the call only computes or logs. */
-export const computes = (call: Call): boolean =>
+export const onlyComputesOrLogs = (call: Call): boolean =>
   /^(?:Kernel|Logger|IO|Enum|List|Map|MapSet|Keyword|Node)$/.test(call.module ?? '') && !/^(?:send|spawn|apply|exit)/.test(call.name);
 
 /** Whether the code only writes the role (`slots`), logs, resets counters, or announces the leader to other nodes. */
-export function onlyWritesRole(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>, slots: readonly Slot[]): boolean {
+export function onlyWritesRole(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>, slots: readonly RoleSlot[]): boolean {
   // The generated check can replace an announcement of the leader's node name, but not of its pid.
   const isAnnouncement = ({ name, args: [target] }: Call): boolean =>
     !slots.some(holdsPid) && (/^(?:abcast|multi_?cast)$/.test(name) || (/^(?:send|cast)$/.test(name) && target?.kind === 'tuple'));
@@ -73,12 +73,12 @@ export function onlyWritesRole(file: FileFacts, module: ModuleDef, run: Readonly
     slots.some(({ write }) => write.place.id === place.id);
   return (
     writesIn(module, file).every((write) => !run.has(write.written) || isCovered(write)) &&
-    [...run].every((e) => e.kind !== 'call' || calledFunction(file, e) || storeWriteOf(e) || computes(e) || isAnnouncement(e))
+    [...run].every((e) => e.kind !== 'call' || calledFunction(file, e) || storeWriteOf(e) || onlyComputesOrLogs(e) || isAnnouncement(e))
   );
 }
 
 /** Returns whether the code evaluates to a bare state or to a `{:noreply, …}` tuple. Undefined for anything else. */
-export function endOf(file: FileFacts, code: Expr): 'noreply' | 'state' | undefined {
+export function resultKindOf(file: FileFacts, code: Expr): 'noreply' | 'state' | undefined {
   const shape = shapeOf(file, code);
   if (tagOf(shape) === 'noreply') return 'noreply';
   return shape.kind === 'map' || /^(?:Map\.|Kernel\.(?:put_in|struct))/.test(calledName(shape)) ? 'state' : undefined;

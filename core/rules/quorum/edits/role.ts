@@ -3,17 +3,17 @@
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { parameterBehind } from '../../../analysis/values/bindings';
 import { type FileFacts, findModule, firstFound, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
-import { calledName, type Expr, hasPart, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
+import { calledName, containsKind, type Expr, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
-import { isSelf, isThisNode, namesLeader, writesRole } from '../analysis/claims';
-import { namesOf, type Place, type Write, writesIn } from '../analysis/state-writes';
+import { isLeaderName, isSelf, isThisNode, writesRole } from '../analysis/claims';
+import { stateVariableNamesOf, type Write, type WriteTarget, writesIn } from '../analysis/state-writes';
 
 /**
  * A location that records whether this node leads, with code to read it and its values on a leader and on a follower. The code uses only
  * the variable `state`, and in `following` also `leader`.
  */
-export interface Slot {
+export interface RoleSlot {
   readonly write: Write;
   readonly read: string;
   readonly leading: string;
@@ -21,24 +21,24 @@ export interface Slot {
 }
 
 /** Whether the slot holds the leader's node name, on followers too. */
-export const holdsName = ({ following }: Slot): boolean => /\bleader\b/.test(following);
+export const holdsLeaderName = ({ following }: RoleSlot): boolean => /\bleader\b/.test(following);
 
-export const holdsPid = ({ leading }: Slot): boolean => leading === 'self()';
+export const holdsPid = ({ leading }: RoleSlot): boolean => leading === 'self()';
 
 /** Returns the slots that the code writes, the best indicator of leadership first. Empty if a role slot cannot be read or reset. */
-export function slotsWrittenBy(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): readonly Slot[] {
-  const slots = new Map<string, Slot>();
+export function slotsWrittenBy(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): readonly RoleSlot[] {
+  const slots = new Map<string, RoleSlot>();
   for (const write of writesIn(module, file)) {
     const { place, value } = write;
     if (!run.has(value) || slots.has(place.id)) continue;
     const isRole = writesRole(file, module, write);
-    const [read, following] = [readOf(file, module, write), oppositeOf(file, module, write, isRole)];
+    const [read, following] = [slotReadCode(file, module, write), followerValueCode(file, module, write, isRole)];
     if (isRole && (!read || !following)) return [];
     const leading = value.kind === 'variable' ? (isThisNode(file, value) ? 'node()' : 'self()') : textOf(file, value.range);
     if (read && following) slots.set(place.id, { write, read, leading, following });
   }
-  const rank = (slot: Slot): number =>
-    (writesRole(file, module, slot.write) ? Number(holdsName(slot)) : 2) + (slot.write.place.kind === 'store' ? 0.5 : 0);
+  const rank = (slot: RoleSlot): number =>
+    (writesRole(file, module, slot.write) ? Number(holdsLeaderName(slot)) : 2) + (slot.write.place.kind === 'store' ? 0.5 : 0);
   return [...slots.values()].sort((a, b) => rank(a) - rank(b));
 }
 
@@ -47,10 +47,10 @@ function isState(file: FileFacts, e: Expr | undefined): boolean {
   return isVariable(e, 'state') || (source?.clause.def.name.startsWith('handle_') === true && source.index === source.clause.def.arity - 1);
 }
 
-const follows = /follow|standby|backup|replica|secondary|passive|slave/;
+const followerRolePattern = /follow|standby|backup|replica|secondary|passive|slave/;
 
 /** Returns code for the value that a follower holds at the write's target. */
-function oppositeOf(file: FileFacts, module: ModuleDef, { place, value }: Write, isRole: boolean): string | undefined {
+function followerValueCode(file: FileFacts, module: ModuleDef, { place, value }: Write, isRole: boolean): string | undefined {
   if (isSelf(file, value)) {
     const isOwn = place.kind === 'field' && /^(?:me|self|id|node|name|my_\w+)$/.test(place.key);
     return isOwn ? undefined : isThisNode(file, value) ? 'leader' : 'nil';
@@ -59,21 +59,21 @@ function oppositeOf(file: FileFacts, module: ModuleDef, { place, value }: Write,
   const others = valuesAt(file, module, place).filter((e) => !isAtom(e, value.value));
   if (value.value === 'true') return isRole || others.length > 0 ? 'false' : undefined;
   const atoms = [...new Set(others.flatMap((e) => (e.kind === 'atom' ? textOf(file, e.range) : [])))];
-  const named = atoms.find((atom) => follows.test(atom));
+  const named = atoms.find((atom) => followerRolePattern.test(atom));
   if (named || !isRole) return named ?? (atoms.length === 1 ? atoms[0] : undefined);
   const [tag, held, ...more] = tupleItems(others.find(({ kind }) => kind === 'tuple'));
   if (!tag) return atoms[0] ?? ':follower';
   // The state may be either `:leader` or `{:follower, leader}`.
-  const isName = namesOf(module, { id: '1', kind: 'item', index: 1 }).some(namesLeader);
+  const isName = stateVariableNamesOf(module, { id: '1', kind: 'item', index: 1 }).some(isLeaderName);
   return tag.kind === 'atom' && held && more.length === 0 && isName ? `{:${tag.value}, leader}` : undefined;
 }
 
-function valuesAt(file: FileFacts, module: ModuleDef, place: Place): readonly Expr[] {
+function valuesAt(file: FileFacts, module: ModuleDef, place: WriteTarget): readonly Expr[] {
   const initial = place.kind === 'field' ? firstFound(file.modules, ({ struct }) => struct?.get(place.key)) : undefined;
   return [...(initial ? [initial] : []), ...writesIn(module, file).flatMap((write) => (write.place.id === place.id ? write.value : []))];
 }
 
-function readOf(file: FileFacts, module: ModuleDef, { place, at }: Write): string | undefined {
+function slotReadCode(file: FileFacts, module: ModuleDef, { place, at }: Write): string | undefined {
   const states = writesIn(module, file).filter((write) => write.place.kind === 'whole');
   if (place.kind === 'whole') return 'state';
   if (place.kind === 'item') {
@@ -95,11 +95,11 @@ function readOf(file: FileFacts, module: ModuleDef, { place, at }: Write): strin
   }
   const { call, key } = place;
   const [first] = call.args;
-  if (!first || call.piped || hasPart(key, 'variable') || (call.module !== ':ets' && first !== key && hasPart(first, 'variable')))
+  if (!first || call.piped || containsKind(key, 'variable') || (call.module !== ':ets' && first !== key && containsKind(first, 'variable')))
     return undefined;
   const [store, name] = [codeOf(file, first.range), codeOf(file, key.range)];
   if (call.module === ':ets') {
-    const isPair = tupleItems(call.args[1], 2).length > 0 && !hasPart(first, 'variable') && key.kind === 'atom';
+    const isPair = tupleItems(call.args[1], 2).length > 0 && !containsKind(first, 'variable') && key.kind === 'atom';
     return isPair ? `:ets.lookup(${store}, ${name})[${name}]` : undefined;
   }
   return {
@@ -111,13 +111,13 @@ function readOf(file: FileFacts, module: ModuleDef, { place, at }: Write): strin
 }
 
 /** Returns an Elixir condition that the slot holds the leader's value, negated if `leads` is false. */
-export function testOf({ read, leading }: Slot, leads: boolean): string {
+export function roleTestCode({ read, leading }: RoleSlot, leads: boolean): string {
   if (leading === 'true') return leads ? read : `!${read}`;
   return `${read} ${leads ? '==' : '!='} ${leading}`;
 }
 
 /** Returns code that writes the slots and ends in `{:noreply, …}`. */
-export function writing(file: FileFacts, slots: readonly Slot[], side: 'leading' | 'following'): string {
+export function roleWriteCode(file: FileFacts, slots: readonly RoleSlot[], side: 'leading' | 'following'): string {
   const [statements, fields]: [string[], string[]] = [[], []];
   let state = 'state';
   const items: string[] = [];

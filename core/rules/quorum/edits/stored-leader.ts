@@ -1,25 +1,26 @@
 /** Finds where a server stores a computed leader, and whether it recomputes it when the nodes change. */
 
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
-import { calledFunction, exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { calledFunction, dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Expr, isVariable, statementsOf } from '../../../elixir/ir';
 import { codeOf } from '../../../lint/edits/code';
 import { contains, type TextEdit } from '../../../text/positions';
-import { claimsRunBy, role } from '../analysis/claims';
-import { namesOf, storeWriteOf, type Write, writesIn } from '../analysis/state-writes';
+import { claimsRunBy, leaderRolePattern } from '../analysis/claims';
+import { stateVariableNamesOf, storeWriteOf, type Write, writesIn } from '../analysis/state-writes';
 import { runsOnLeader } from '../analysis/step-downs';
-import { atomsSentIn, checkAgain, checkEdits, checkMessageOf, isPeriodic, serverTimeoutOf } from './check-timer';
-import { computes } from './promotion';
+import { atomsSentIn, checkEdits, checkMessageOf, isPeriodic, scheduleCheckCode, serverTimeoutOf } from './check-timer';
+import { onlyComputesOrLogs } from './promotion';
 
 /** One write for each place in which a `GenServer` keeps a role or a leader that depends on `e` or `other`. */
-export function storedFrom(file: FileFacts, e: Expr, other?: Expr): readonly Write[] {
+export function roleWritesDependingOn(file: FileFacts, e: Expr, other?: Expr): readonly Write[] {
   const module = moduleOf(file, e);
   if (!module?.behaviours.includes('GenServer')) return [];
   const isForRole = ({ place }: Write): boolean => {
-    const names = place.kind === 'field' ? [place.key] : place.kind === 'store' ? [...wordsOf(place.key)] : namesOf(module, place);
-    return names.some((name) => hasWord(name, role) || hasWord(name, /^(?:role|leading)$/));
+    const names =
+      place.kind === 'field' ? [place.key] : place.kind === 'store' ? [...wordsOf(place.key)] : stateVariableNamesOf(module, place);
+    return names.some((name) => hasWord(name, leaderRolePattern) || hasWord(name, /^(?:role|leading)$/));
   };
   const writes = writesIn(module, file).filter(
     (write) => isForRole(write) && codeBehind(file, write).some((part) => part === e || part === other),
@@ -31,11 +32,11 @@ export function storedFrom(file: FileFacts, e: Expr, other?: Expr): readonly Wri
 const codeBehind = (file: FileFacts, { written }: Write): readonly Expr[] =>
   exprsRunBy(
     file,
-    ingredientsOf(file, written, (part) => part.kind === 'field' || isVariable(part, 'state')),
+    dependenciesInFileOf(file, written, (part) => part.kind === 'field' || isVariable(part, 'state')),
   );
 
 /** Whether a leader recomputes the stored value from the node list: on a timer, or on both `:nodeup` and `:nodedown`. */
-export function isKeptFresh(file: FileFacts, { at, place }: Write): boolean {
+export function isRecomputedOnNodeChange(file: FileFacts, { at, place }: Write): boolean {
   const module = moduleOf(file, at) as ModuleDef;
   const listsNodes = (write: Write): boolean =>
     codeBehind(file, write).some((e) => e.kind === 'call' && /^(?:Node|:erlang|:pg)$/.test(e.module ?? ''));
@@ -61,7 +62,7 @@ export function recheckEdits(file: FileFacts, election: Expr, gate: TextEdit, is
   const logs = (e: Expr): boolean => e.kind === 'call' && (e.module === 'Logger' || e.module === 'IO');
   const isRepeatable = (e: Expr): boolean => {
     if (e.kind === 'binary') return !['+', '-'].includes(e.operator);
-    return e.kind !== 'call' || Boolean(calledFunction(file, e) || storeWriteOf(e)) || (computes(e) && !logs(e));
+    return e.kind !== 'call' || Boolean(calledFunction(file, e) || storeWriteOf(e)) || (onlyComputesOrLogs(e) && !logs(e));
   };
   for (const { body, patterns } of serverTimeoutOf(file, module) ? [] : handlers) {
     const statements = statementsOf(body).filter((e) => !logs(e));
@@ -70,7 +71,7 @@ export function recheckEdits(file: FileFacts, election: Expr, gate: TextEdit, is
       continue;
     const message = checkMessageOf(file, module);
     const repeated = statements.map(({ range }) => codeOf(file, range, contains(range, gate.range) ? [gate] : []));
-    return checkEdits(file, module, message, [checkAgain(message), ...repeated].join('\n'));
+    return checkEdits(file, module, message, [scheduleCheckCode(message), ...repeated].join('\n'));
   }
   return undefined;
 }

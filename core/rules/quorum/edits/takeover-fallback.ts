@@ -5,25 +5,25 @@ import { definitionsOf, exprsRunBy, localCallsOf, precedes, resultsOf } from '..
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, callsBelow, descendants, type Expr, hasPart, isAtom, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
+import { atomOrTagOf, callsBelow, containsKind, descendants, type Expr, isAtom, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
 import { contains } from '../../../text/positions';
 import { isSelf } from '../analysis/claims';
-import { lossMessageOf, reasonOf, timersFor } from '../analysis/takeovers';
+import { lossMessageOf, takeoverReasonOf, timersFor } from '../analysis/takeovers';
 import { serverTimeoutOf } from './check-timer';
 
 /** Binds `state` in the callback's head if the fallback code needs it. */
-export function namedState({ def, clause }: FunctionClause, fallback: string): readonly TextEdit[] {
+export function bindStateEdits({ def, clause }: FunctionClause, fallback: string): readonly TextEdit[] {
   const pattern = clause.patterns.at(-1);
   if (!pattern || nameInPattern(pattern) || !def.name.startsWith('handle_') || !/\bstate\b/.test(fallback)) return [];
   return [pattern.kind === 'variable' ? replace(pattern.range, 'state') : insertAt(pattern.range.end, ' = state')];
 }
 
 /** Whether the code can be copied to another function of the module. */
-const isClosed = (e: Expr): boolean => !hasPart(e, 'variable');
+const hasNoVariables = (e: Expr): boolean => !containsKind(e, 'variable');
 
 /**
  * Returns the `else` code for a takeover's `statements`, which are the tail of `all`, the whole branch. Empty if no `else` is needed.
@@ -53,8 +53,8 @@ export function fallbackOf(
     return next && lines(before, `{:noreply, ${[next, ...serverTimeout(file, clause, isReturned)].join(', ')}}`);
   }
   if (shape === 'reply') {
-    const reply = oppositeOf(shapeOf(file, tupleItems(shapeOf(file, result))[1] ?? result));
-    return reply ? next && `{:reply, ${reply}, ${next}}` : openRefusal;
+    const reply = failureResultCode(shapeOf(file, tupleItems(shapeOf(file, result))[1] ?? result));
+    return reply ? next && `{:reply, ${reply}, ${next}}` : refusalPlaceholder;
   }
   const loop = callsBelow(clause.clause.body).some((e) => e.local && e.name === clause.def.name);
   const parameters = clause.clause.patterns.map(nameInPattern);
@@ -65,7 +65,7 @@ export function fallbackOf(
   }
   if (state && returnsState(file, result, state)) return lines(before, next);
   const outcome = shapeOf(file, result);
-  if (shape === 'ok' || isAtom(outcome, 'true') || isAtom(outcome, 'false')) return lines(before, oppositeOf(outcome));
+  if (shape === 'ok' || isAtom(outcome, 'true') || isAtom(outcome, 'false')) return lines(before, failureResultCode(outcome));
   // Reuse the "nothing to do" result of another branch: an atom, or the current leader.
   const isIdle = (other: Expr): boolean =>
     other.kind === 'atom'
@@ -77,13 +77,13 @@ export function fallbackOf(
   if (idle) return lines(before, textOf(file, idle.range));
   const tellsWhoLeads =
     isSelf(file, outcome) || clause.def.name.endsWith('?') || (outcome.kind === 'atom' && !/^(?:ok|nil)$/.test(outcome.value));
-  return lines(before, isRead(file, result, tellsWhoLeads) ? (oppositeOf(outcome) ?? openRefusal) : undefined);
+  return lines(before, isRead(file, result, tellsWhoLeads) ? (failureResultCode(outcome) ?? refusalPlaceholder) : undefined);
 }
 
 /** The fallback when the code does not show which failure value callers accept. */
-export const openRefusal = tabStop('raise "no majority of the nodes is visible"');
+export const refusalPlaceholder = tabStop('raise "no majority of the nodes is visible"');
 
-function oppositeOf(outcome: Expr): string | undefined {
+function failureResultCode(outcome: Expr): string | undefined {
   if (atomOrTagOf(outcome) === 'ok') return tabStop('{:error, :not_elected}');
   return isAtom(outcome, 'true') ? 'false' : isAtom(outcome, 'false') ? 'true' : undefined;
 }
@@ -129,12 +129,14 @@ function returnsState(file: FileFacts, result: Expr, state: string): boolean {
 /** For a clause that handles `:timeout`, returns the `GenServer` timeout to put in its result. */
 function serverTimeout(file: FileFacts, { def, clause }: FunctionClause, isReturned: boolean): readonly string[] {
   const timeout = isReturned && atomOrTagOf(clause.patterns[0]) === 'timeout' && serverTimeoutOf(file, def.module);
-  return timeout ? [isClosed(timeout) ? codeOf(file, timeout.range) : tabStop(codeOf(file, timeout.range))] : [];
+  return timeout ? [hasNoVariables(timeout) ? codeOf(file, timeout.range) : tabStop(codeOf(file, timeout.range))] : [];
 }
 
 function repeatedStateTimeout(file: FileFacts, { def, clause }: FunctionClause): string {
   const type = atomOrTagOf(clause.patterns[0]);
-  const action = exprsIn(file, def.module).find((e) => e.kind === 'tuple' && e.items.length === 3 && tagOf(e) === type && isClosed(e));
+  const action = exprsIn(file, def.module).find(
+    (e) => e.kind === 'tuple' && e.items.length === 3 && tagOf(e) === type && hasNoVariables(e),
+  );
   return action ? `{:keep_state_and_data, [${codeOf(file, action.range)}]}` : ':keep_state_and_data';
 }
 
@@ -158,14 +160,14 @@ function restartedTimer(
   const [timer] = starts;
   if (!timer || exprsRunBy(file, always).some((e) => starts.some((start) => start === e))) return {};
   // A timer that only delays the takeover after the leader is lost needs no restart.
-  if (starts.every((start) => functionClauseOf(file, start) !== clause && reasonOf(file, start))) return {};
+  if (starts.every((start) => functionClauseOf(file, start) !== clause && takeoverReasonOf(file, start))) return {};
   const helper = functionClauseOf(file, timer)?.def;
   const calls = helper?.kind === 'defp' ? localCallsOf(file, helper) : [];
   if (helper && state && helper.arity === 1 && calls.length > 0 && calls[0] && shapeOf(file, calls[0]).kind === 'map') {
     return { next: `${helper.name}(${state})` };
   }
-  const start = calls.find(isClosed) ?? starts.find(isClosed) ?? calls[0] ?? timer;
-  const code = copiedInto(file, clause, start, statements, state);
+  const start = calls.find(hasNoVariables) ?? starts.find(hasNoVariables) ?? calls[0] ?? timer;
+  const code = adaptCodeToClause(file, clause, start, statements, state);
   if (code === undefined) return undefined;
   const stored = exprsIn(file, clause.def.module).find(
     (e) => e.kind === 'pair' && [...starts, ...calls].some((call) => call === e.value || definitionsOf(file, e.value).includes(call)),
@@ -179,7 +181,7 @@ function restartedTimer(
  * Returns the code of `e`, adapted to run at `statements`. Variables bound from another clause's state become reads of `state`. Undefined
  * if any other variable would be unbound.
  */
-function copiedInto(
+function adaptCodeToClause(
   file: FileFacts,
   clause: FunctionClause,
   e: Expr,
@@ -200,5 +202,5 @@ function copiedInto(
     if (!isState || keys.length < source.path.length) return undefined;
     edits.push(replace(use.range, [state, ...keys].join('.')));
   }
-  return isClosed(e) ? codeOf(file, e.range) : tabStop(codeOf(file, e.range, edits));
+  return hasNoVariables(e) ? codeOf(file, e.range) : tabStop(codeOf(file, e.range, edits));
 }

@@ -3,11 +3,11 @@
  * majority.
  */
 
-import { callingClausesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { callingClausesOf, dependenciesInFileOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, type ModuleDef, moduleOf } from '../../../elixir/facts';
-import { bothOrders, children, descendants, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
+import { bothOrders, children, containsKind, descendants, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
 import { codeOf, elixir, endOfLastLine, indented, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -16,16 +16,23 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { claimsIn, isThisNode } from '../analysis/claims';
-import { electsAmongSome, hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
-import type { Gate } from '../analysis/step-downs';
+import { electsAmongSubset, hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
+import type { QuorumGuardedClaim } from '../analysis/step-downs';
 import { bodyAround, isOrderedWithSelf, siteOf, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
 import { retryOf } from './boot-election';
 import { isPeriodic, timerMessageOf } from './check-timer';
-import { type ClusterSize, electorateSizeAt, quorumCheck, suggestWith, titleWith, waitsForReplies } from './cluster-size';
-import { electionIn } from './elected-node';
+import {
+  type ClusterSize,
+  electorateSizeAt,
+  labelWithCaveats,
+  probeDelayCaveat,
+  quorumCheck,
+  suggestWithClusterSize,
+} from './cluster-size';
+import { generateElection } from './elected-node';
 import { innermostSite, promotionAt } from './promotion';
 import { stepDownOf } from './step-down';
-import { fallbackOf, namedState, openRefusal } from './takeover-fallback';
+import { bindStateEdits, fallbackOf, refusalPlaceholder } from './takeover-fallback';
 
 type Project = ProjectFacts | undefined;
 type Takeovers = readonly [Takeover, ...Takeover[]];
@@ -38,8 +45,8 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   const clause = functionClauseOf(file, takeover.site);
   const size = electorateSizeAt(file, takeover.site, project);
   if (!clause || !size) return [];
-  const takeovers = withOthers(file, takeover);
-  if ((size.isLocal && takeovers.length > 1) || leavesClaim(file, takeovers)) return [];
+  const takeovers = withSiblingTakeovers(file, takeover);
+  if ((size.isLocal && takeovers.length > 1) || leavesUnguardedClaim(file, takeovers)) return [];
   const [, ...others] = takeovers;
   const inner = { ...takeover, site: innermostSite(file, takeover.site, takeover.claim) };
   // Takeovers that reach the same inner site share its quorum check.
@@ -49,32 +56,32 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
     electionSuggestions(file, clause, takeovers, project),
   ].filter(({ length }) => length > 0);
   const { module } = clause.def;
-  const mayBreakTie = whole.length === 0 && !ranksNodes(file, takeovers) && isOpenToAll(file, module, project);
+  const mayBreakTie = whole.length === 0 && !ranksNodes(file, takeovers) && mayElectByNodeName(file, module, project);
   // In a process, offer the tie-break last: if the lowest node misses the failure, no node takes over.
   const tieBreaks = !mayBreakTie ? [false] : isProcess(module) ? [false, true] : [true, false];
-  return [...whole, ...tieBreaks.flatMap((breaksTie) => gateSuggestions(file, clause, takeovers, size, breaksTie))];
+  return [...whole, ...tieBreaks.flatMap((breaksTie) => quorumGuardSuggestions(file, clause, takeovers, size, breaksTie))];
 }
 
 /** Whether a branch beside a takeover also makes this node the leader, and would do so without a majority. */
-function leavesClaim(file: FileFacts, takeovers: Takeovers): boolean {
+function leavesUnguardedClaim(file: FileFacts, takeovers: Takeovers): boolean {
   const around = takeovers.map(({ site }) => bodyAround(file, site));
   const isIn = (part: Expr | undefined, claim: Expr): boolean => part !== undefined && contains(part.range, claim.range);
   return claimsIn(file).some((claim) => around.some(({ branch }) => isIn(branch, claim)) && !around.some(({ body }) => isIn(body, claim)));
 }
 
 /** Whether an edit may elect by node name: every node is a candidate, and nothing else decides who leads. */
-const isOpenToAll = (file: FileFacts, module: ModuleDef, project: Project): boolean =>
-  runsOnEachNode(file, module, project) && !hasOtherArbiter(file, module) && !electsAmongSome(file, module, project);
+const mayElectByNodeName = (file: FileFacts, module: ModuleDef, project: Project): boolean =>
+  runsOnEachNode(file, module, project) && !hasOtherArbiter(file, module) && !electsAmongSubset(file, module, project);
 
 /** Returns the takeover followed by the module's other ones. They form one election, so each needs the check. */
-function withOthers(file: FileFacts, takeover: Takeover): Takeovers {
+function withSiblingTakeovers(file: FileFacts, takeover: Takeover): Takeovers {
   const all = [takeover, ...takeoversIn(file).filter(({ site }) => moduleOf(file, site) === moduleOf(file, takeover.site))];
   const bodies = all.map(({ site }) => bodyAround(file, site).body);
   return [takeover, ...all.filter((_, at) => at > 0 && bodies.indexOf(bodies[at] as Expr) === at)];
 }
 
 /** Suggests a step-down for a takeover that already has a quorum check. */
-export function stepDownSuggestions(file: FileFacts, [gate]: readonly Gate[], project: Project): readonly Suggestion[] {
+export function stepDownSuggestions(file: FileFacts, [gate]: readonly QuorumGuardedClaim[], project: Project): readonly Suggestion[] {
   if (!gate) return [];
   const { check, claim } = gate;
   if (claim.kind === 'pair') return [];
@@ -82,7 +89,7 @@ export function stepDownSuggestions(file: FileFacts, [gate]: readonly Gate[], pr
   const site = own && siteOf(file, own.clause, claim);
   if (!own || !site) return [];
   // A takeover that calls this function is covered by its quorum check.
-  const [, ...others] = withOthers(file, { claim, site, reason: check });
+  const [, ...others] = withSiblingTakeovers(file, { claim, site, reason: check });
   const isCaller = (other: Takeover): boolean => exprsRunBy(file, [other.site]).includes(site);
   const { reason = check } = takeoversIn(file).find((other) => other.claim === claim) ?? {};
   const takeovers: Takeovers = [{ claim, site, reason }, ...others.filter((other) => !isCaller(other))];
@@ -111,7 +118,7 @@ function rankedList(file: FileFacts, clause: FunctionClause, site: Expr): Expr |
 }
 
 /** Whether a `handle_call/3` runs the election. Its callers may rely on always getting a leader. */
-const answersCaller = (file: FileFacts, { def }: FunctionClause): boolean =>
+const runsInHandleCall = (file: FileFacts, { def }: FunctionClause): boolean =>
   def.name === 'handle_call' || callingClausesOf(file, def).some((caller) => caller.def.name === 'handle_call');
 
 /** Whether the module has its own timeout for a silent leader. The distribution can take a minute to drop that node. */
@@ -119,8 +126,8 @@ function detectsSilence(file: FileFacts, { reason }: Takeover): boolean {
   const own = functionClauseOf(file, reason);
   if (!own) return false;
   const { clause } = own;
-  const words = [...wordsOf(...clause.patterns, ...ingredientsOf(file, reason))];
-  if (hasPart(clause, 'try') || words.some((word) => /^(?:nodedown|failures|e?rpc|call)$/.test(word))) return false;
+  const words = [...wordsOf(...clause.patterns, ...dependenciesInFileOf(file, reason))];
+  if (containsKind(clause, 'try') || words.some((word) => /^(?:nodedown|failures|e?rpc|call)$/.test(word))) return false;
   const waits =
     (clause.patterns[0] === reason && timersFor(file, own, reason).length > 0) ||
     [...descendants(clause)].some((e) => e.kind === 'receive' && e.after);
@@ -128,7 +135,7 @@ function detectsSilence(file: FileFacts, { reason }: Takeover): boolean {
 }
 
 /** Suggests a quorum check around the takeover, without a step-down. */
-function gateSuggestions(
+function quorumGuardSuggestions(
   file: FileFacts,
   clause: FunctionClause,
   takeovers: Takeovers,
@@ -151,15 +158,15 @@ function gateSuggestions(
     end`;
   const call = needsNodes ? `${name}(${args})` : quorum.call();
   const comment = `# Only one side of a partition has a majority${breaksTie ? ', and only its lowest node takes over' : ''}.`;
-  return suggestWith(
+  return suggestWithClusterSize(
     size,
-    titleWith(
+    labelWithCaveats(
       breaksTie ? 'Require a majority and let only its lowest node take over' : 'Require a majority to take over',
       'Needs three nodes or more. The leader still has to step down when it loses the majority (`leader-never-steps-down`).',
-      waitsForReplies,
-      ...requestsFor(file, clause, breaksTie),
+      probeDelayCaveat,
+      ...caveatsFor(file, clause, breaksTie),
     ),
-    ...takeovers.flatMap((each, index) => gateOf(file, each.site, call, { retry: retries[index]?.statement })),
+    ...takeovers.flatMap((each, index) => guardTakeoverEdits(file, each.site, call, { retry: retries[index]?.statement })),
     ...(retries.find((retry) => retry?.edits.length)?.edits ?? []),
     addFunction(file, site, `${comment}\n${needsNodes ? `${decision}\n\n` : ''}${quorum.definition}`),
   );
@@ -180,32 +187,32 @@ function electionSuggestions(
   const hasTimeout = takeovers.some((each) => detectsSilence(file, each));
   // Do not add a second election if the nodes already rank themselves: the two could disagree.
   const hasProtocol = ranksNodes(file, takeovers) && (hasTimeout || others.length > 0);
-  if (hasProtocol || !isOpenToAll(file, module, project)) return [];
+  if (hasProtocol || !mayElectByNodeName(file, module, project)) return [];
   const size = electorateSizeAt(file, takeover.site, project);
-  const election = size && electionIn(file, module, takeover.site, size, hasTimeout);
+  const election = size && generateElection(file, module, takeover.site, size, hasTimeout);
   const stepDown = election && stepDownOf(file, module, takeover, election, hasTimeout);
   if (!stepDown) return [];
   const condition = `${election.leader} == node()`;
-  return suggestWith(
+  return suggestWithClusterSize(
     size,
-    titleWith(
+    labelWithCaveats(
       existing ? 'Step down without a majority, and elect again' : 'Require a majority, and step down without one',
       'Needs OTP 23, and three nodes or more. A new leader waits three seconds.',
-      ...requestsFor(file, clause, true),
+      ...caveatsFor(file, clause, true),
     ),
-    ...gateOf(file, takeover.site, condition, { change: stepDown.promotion }),
-    ...others.flatMap(({ site }) => gateOf(file, site, condition, {})),
+    ...guardTakeoverEdits(file, takeover.site, condition, { change: stepDown.promotion }),
+    ...others.flatMap(({ site }) => guardTakeoverEdits(file, site, condition, {})),
     ...stepDown.edits,
     addFunction(file, takeover.site, election.definitions),
   );
 }
 
-const requestsFor = (file: FileFacts, clause: FunctionClause, breaksTie: boolean): readonly (string | false)[] => [
+const caveatsFor = (file: FileFacts, clause: FunctionClause, breaksTie: boolean): readonly (string | false)[] => [
   /Standby|Backup|Secondary/.test(clause.def.module.name) && (breaksTie ? 'Run this on every node.' : 'This is for a single standby.'),
-  answersCaller(file, clause) && 'Callers must wait for a leader, also at boot.',
+  runsInHandleCall(file, clause) && 'Callers must wait for a leader, also at boot.',
 ];
 
-interface Gating {
+interface TakeoverGuardOptions {
   /** An edit to the takeover's statements. */
   readonly change?: TextEdit | undefined;
   /** A statement to run when the takeover is refused. */
@@ -213,14 +220,19 @@ interface Gating {
 }
 
 /** The edits that let the takeover run only if `condition` holds. */
-function gateOf(file: FileFacts, site: Expr, condition: string, { change, retry }: Gating): readonly (TextEdit | undefined)[] {
+function guardTakeoverEdits(
+  file: FileFacts,
+  site: Expr,
+  condition: string,
+  { change, retry }: TakeoverGuardOptions,
+): readonly (TextEdit | undefined)[] {
   const clause = functionClauseOf(file, site);
   const { branch, body } = bodyAround(file, site);
   if (!clause) return [undefined];
   // A timer that fires once has to be started again.
-  const waitsAgain = retry !== undefined || waitsOnce(file, clause, site);
-  if (branch?.kind === 'if' && !branch.unless && body === branch.consequent && isIdle(branch.alternative) && !waitsAgain) {
-    return [extended(file, branch.condition, condition), ...(change ? [replaceCode(file, change.range, change.newText)] : [])];
+  const waitsAgain = retry !== undefined || handlesOneShotTimer(file, clause, site);
+  if (branch?.kind === 'if' && !branch.unless && body === branch.consequent && isNoOpBranch(branch.alternative) && !waitsAgain) {
+    return [appendCondition(file, branch.condition, condition), ...(change ? [replaceCode(file, change.range, change.newText)] : [])];
   }
   // Keep leading assignments outside the new `if`, so that they also run without a takeover.
   const all = statementsOf(body);
@@ -232,7 +244,7 @@ function gateOf(file: FileFacts, site: Expr, condition: string, { change, retry 
   const fallback = first && fallbackOf(file, clause, statements, branch, all);
   if (!first || !last || fallback === undefined) return [undefined];
   // A fallback that raises would crash at every boot, since a node starts without a majority.
-  if (retry && fallback.includes(openRefusal)) return [undefined];
+  if (retry && fallback.includes(refusalPlaceholder)) return [undefined];
   const isOnOwnLine =
     file.text.slice(first.range.start - indentationAt(file.text, first.range.start).length, first.range.start).trim() === '';
   const range = { start: first.range.start, end: isOnOwnLine ? endOfLastLine(file, last.range) : last.range.end };
@@ -241,19 +253,19 @@ function gateOf(file: FileFacts, site: Expr, condition: string, { change, retry 
   const guarded = elixir`
     if ${condition} do
       ${change?.newText ?? codeOf(file, range)}`;
-  return [...namedState(clause, fallback), replaceCode(file, range, [guarded, otherwise, 'end'].filter(Boolean).join('\n'))];
+  return [...bindStateEdits(clause, fallback), replaceCode(file, range, [guarded, otherwise, 'end'].filter(Boolean).join('\n'))];
 }
 
 /** Whether the branch does nothing, and so also suits a node that may not take over. */
-const isIdle = (branch: Expr | undefined): boolean =>
-  !branch || (statementsOf(branch).length === 1 && resultsOf(branch).every((end) => !hasPart(end, 'call', 'map')));
+const isNoOpBranch = (branch: Expr | undefined): boolean =>
+  !branch || (statementsOf(branch).length === 1 && resultsOf(branch).every((end) => !containsKind(end, 'call', 'map')));
 
-const waitsOnce = (file: FileFacts, { def, clause }: FunctionClause, site: Expr): boolean =>
+const handlesOneShotTimer = (file: FileFacts, { def, clause }: FunctionClause, site: Expr): boolean =>
   def.name === 'handle_info' &&
   (isAtom(clause.patterns[0], 'timeout') || (timerMessageOf(file, site) !== undefined && !isPeriodic(file, site)));
 
 /** Appends `and condition` to `e`, or `&& condition` if `e` may not be a boolean. */
-function extended(file: FileFacts, e: Expr, condition: string): TextEdit {
+function appendCondition(file: FileFacts, e: Expr, condition: string): TextEdit {
   const isBoolean = (part: Expr): boolean =>
     part.kind === 'binary' ? !/^(?:&&|\|\|)$/.test(part.operator) : part.kind === 'unary' || ('name' in part && /^is_|\?$/.test(part.name));
   const addition = ` ${isBoolean(e) ? 'and' : '&&'} ${condition}`;

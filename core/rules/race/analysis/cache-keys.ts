@@ -5,7 +5,7 @@ import type { FileFacts, FunctionClause } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
 
 /** Returns the values that a query filters by at `e`: a pinned `^value`, or the keyword values of a `get_by` call. */
-export function askedFor(e: Expr): readonly Expr[] {
+export function queryFilterValues(e: Expr): readonly Expr[] {
   if (e.kind === 'unary' && e.operator === '^') return [e.operand];
   if (e.kind !== 'call' || !/^get_by!?$/.test(e.name)) return [];
   const wanted = e.args.at(-1);

@@ -1,19 +1,19 @@
 /** Distinguishes code that runs on every start of a process from code guarded by a check for the first start. */
 
 import {
+  type CallSearch,
   type CallSite,
   calleesOf,
   callSitesInFunction,
-  depth,
   isClauseFor,
   libraryOf,
+  maxCallDepth,
   placeOf,
-  type Search,
   stepAt,
   stepsIn,
 } from '../../../analysis/calls/call-graph';
-import { acrossFiles, type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
-import { someWay } from '../../../analysis/solver/ways';
+import { compositionOf, extendAcrossFiles, mergeCompositions, type ValueComposition } from '../../../analysis/calls/value-composition';
+import { someCallPath } from '../../../analysis/solver/call-paths';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsAt } from '../../../analysis/values/control-dependence';
 import { collect, exprsIn, type FileFacts, functionClauseOf, groupBy, type ModuleDef, onceFor, parentOf } from '../../../elixir/facts';
@@ -24,7 +24,7 @@ import { contains, type Place, type Range } from '../../../text/positions';
 /** A conditional branch and the values that its condition tests. */
 interface Guard {
   readonly range: Range;
-  readonly tested: Makeup;
+  readonly tested: ValueComposition;
   readonly skipsProduction: boolean;
 }
 
@@ -40,14 +40,14 @@ const guardsIn = (file: FileFacts): readonly Guard[] =>
     const tested = parent ? conditionsAt(parent, branch).slice(0, maxTests) : [];
     if (tested.length === 0) return [];
     const environment = environmentOf(environmentsAt(file, branch));
-    return { range: branch.range, tested: makeupOf(file, tested), skipsProduction: environment === 'dev' || environment === 'test' };
+    return { range: branch.range, tested: compositionOf(file, tested), skipsProduction: environment === 'dev' || environment === 'test' };
   });
 
 /** Whether the value comes from something that outlives the process: a table of another process, a flag, or the other nodes. */
-function readsLastingState(code: Code, process: string, value: Makeup): boolean {
+function readsLastingState(code: Code, process: string, value: ValueComposition): boolean {
   const creates = stepsIn(code, process).filter(({ calls }) => calls === ':ets.new');
   const losesTable = creates.length > 0 && !code.gatherAt(process, heirsIn).includes(true);
-  return acrossFiles(code, value).calls.some((name) =>
+  return extendAcrossFiles(code, value).calls.some((name) =>
     readsTable.test(name) ? !losesTable : readsOtherState.test(name) || libraryOf(code, { calls: name })?.visible,
   );
 }
@@ -62,9 +62,9 @@ function isGuarded(code: Code, process: string, { path, range }: Place, isGivenS
 }
 
 /** Runs `search` from a call in a start callback, skipping paths guarded by a check for the first start. */
-export function findOnEveryStart(search: Search, code: Code, start: CallSite): CallSite | undefined {
+export function findOnEveryStart(search: CallSearch, code: Code, start: CallSite): CallSite | undefined {
   const process = start.function.module;
-  const first = { site: start, hops: depth, isGivenState: false };
+  const first = { site: start, hops: maxCallDepth, isGivenState: false };
   const stopAt = ({ site, hops, isGivenState }: typeof first): boolean | undefined => {
     if (!search(code, site, hops) || isGuarded(code, process, placeOf(site), isGivenState)) return false;
     return search(code, site, 0) ? true : undefined;
@@ -72,14 +72,14 @@ export function findOnEveryStart(search: Search, code: Code, start: CallSite): C
   const callees = ({ site, hops }: typeof first) => {
     const { args } = stepAt(site);
     const calls = args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
-    const isGivenState = readsLastingState(code, process, { ...merged([]), calls });
+    const isGivenState = readsLastingState(code, process, { ...mergeCompositions([]), calls });
     // A multi-clause function that receives lasting state is assumed to check it in its clause heads.
     return calleesOf(code, stepAt(site))
       .flatMap((fn) => (isGivenState && fn.heads.length > 1 ? [] : callSitesInFunction(fn)))
       .filter((inner) => inner.function.callback || isClauseFor(inner.function, stepAt(inner).clause, args))
       .map((inner) => ({ site: inner, hops: hops - 1, isGivenState }));
   };
-  return someWay(first, { callers: callees, stopAt }).found?.site;
+  return someCallPath(first, { callers: callees, stopAt }).found?.site;
 }
 
 /**

@@ -1,38 +1,38 @@
 /** Finds side effects that become visible before the database commits: cache invalidations, broadcasts and HTTP responses. */
 
 import {
+  type CallSearch,
   type CallSite,
   callSiteOf,
-  findIn,
-  isCall,
+  defineCallSearch,
+  findInExpr,
+  isSiteOfCall,
   libraryOf,
-  type Search,
   schemasIn,
   schemasNamed,
   schemasOf,
-  searchFor,
   stepAt,
 } from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
-import { cacheChangedBy, contentsOf } from '../../../analysis/stores/local-caches';
+import { cacheChangedBy, cacheContentsOf } from '../../../analysis/stores/local-caches';
 import { schemaOf } from '../../../analysis/stores/queries';
 import { type Code, codeAround, onceForName } from '../../../analysis/summaries/project-code';
-import { behaviourTaking, type Step, type Summary } from '../../../analysis/summaries/summary';
+import { behaviourFromParameter, type Step, type Summary } from '../../../analysis/summaries/summary';
 import { type Binding, bindingOf } from '../../../analysis/values/bindings';
 import { calledFunction, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
 import { collect, type FileFacts, findFunction, functionClauseOf, functionsIn, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, type Capture, children, type Expr, isVariable } from '../../../elixir/ir';
 import {
-  broadcastWords,
-  doesAny,
+  broadcastPattern,
+  type FunctionReference,
+  hasAnyEffect,
   libraryFunctions,
   libraryModuleOf,
-  modulesThat,
-  type Named,
+  moduleSearchWords,
+  modulesWithEffect,
   splitName,
-  wordsFor,
 } from '../../../libraries/functions';
-import type { Unparsed } from '../../../lint/rule';
+import type { UnparsedFile } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 
 /** Whether the call is on an Ecto repo, such as `Shop.Repo.transaction` or `repo.update`. */
@@ -44,15 +44,15 @@ export function isRepo(call: Call): boolean {
 export const readsOneRow = (call: Call): boolean => isRepo(call) && libraryFunctions.get(`Ecto.Repo.${call.name}`)?.oneRow === true;
 
 /** Whether the step is a repo call that satisfies `does`. If `repo` is given, calls on other repo modules are excluded. */
-function isWrite({ calls }: Step, does: (call: Named) => boolean, repo?: string): boolean {
+function isWrite({ calls }: Step, does: (call: FunctionReference) => boolean, repo?: string): boolean {
   const { module, name } = splitName(calls);
   return does({ module, name }) && (module === 'repo' || (repo === undefined ? libraryModuleOf(module) === 'Ecto.Repo' : module === repo));
 }
 
-const writing = (call: Named): boolean => doesAny(call, 'inserts rows', 'changes rows');
-const changing = (call: Named): boolean => doesAny(call, 'changes rows');
+const insertsOrChangesRows = (call: FunctionReference): boolean => hasAnyEffect(call, 'inserts rows', 'changes rows');
+const changesExistingRows = (call: FunctionReference): boolean => hasAnyEffect(call, 'changes rows');
 
-export interface Early {
+export interface PreCommitEffect {
   readonly kind: 'answered in transaction' | 'cleared in transaction' | 'told in transaction' | 'cleared before write';
   /** `at` is the call in this file. `does` is the invalidation or broadcast that it reaches. */
   readonly at: Call;
@@ -64,18 +64,18 @@ export interface Early {
 }
 
 /** Matches Erlang modules and `GenServer`, whose tables and state often hold data other than cached rows. */
-const ofOtp = /^:|^GenServer/;
-const cacheWords = wordsFor(modulesThat('clears cache').filter((module) => !ofOtp.test(module)));
+const otpModulePattern = /^:|^GenServer/;
+const cacheWords = moduleSearchWords(modulesWithEffect('clears cache').filter((module) => !otpModulePattern.test(module)));
 
-const clears = searchFor(new RegExp([...cacheWords, 'Cache'].join('|')), (code, step) => {
+const libraryCacheClearSearch = defineCallSearch(new RegExp([...cacheWords, 'Cache'].join('|')), (code, step) => {
   const library = libraryOf(code, step);
-  return library?.does === 'clears cache' && !ofOtp.test(step.calls);
+  return library?.does === 'clears cache' && !otpModulePattern.test(step.calls);
 });
-const clearsOwn = searchFor(
+const ownCacheClearSearch = defineCallSearch(
   /:ets\.\w*(?:delete|take)|:persistent_term\.erase|\bAgent\.\w*update|\bdef handle_(?:call|cast)\b/,
   (code, step, at) => {
     const name = libraryOf(code, step)?.does === 'clears cache' ? cacheChangedBy(code, at) : undefined;
-    const cache = name === undefined ? undefined : contentsOf(code, name);
+    const cache = name === undefined ? undefined : cacheContentsOf(code, name);
     // Ignore a delete in a clause that also reads the cache: it only evicts expired entries.
     return (
       cache !== undefined &&
@@ -85,48 +85,58 @@ const clearsOwn = searchFor(
     );
   },
 );
-const broadcasts = searchFor(broadcastWords, (code, step) => libraryOf(code, step)?.does === 'tells all nodes');
-const tells = searchFor(broadcastWords, (code, step, at) => step.args.at(-1)?.onlyNames === true && broadcasts(code, at, 0) !== undefined);
+const broadcastSearch = defineCallSearch(broadcastPattern, (code, step) => libraryOf(code, step)?.does === 'tells all nodes');
+const idOnlyBroadcastSearch = defineCallSearch(
+  broadcastPattern,
+  (code, step, at) => step.args.at(-1)?.onlyNames === true && broadcastSearch(code, at, 0) !== undefined,
+);
 /** Searches for a repo call that inserts, updates or deletes rows. */
-export const writes = searchFor(/[Rr]epo/, (_, step) => isWrite(step, writing));
-const changes = searchFor(/epo\.\w*(?:update|delete)/, (_, step) => isWrite(step, changing));
+export const rowWriteSearch = defineCallSearch(/[Rr]epo/, (_, step) => isWrite(step, insertsOrChangesRows));
+const rowChangeSearch = defineCallSearch(/epo\.\w*(?:update|delete)/, (_, step) => isWrite(step, changesExistingRows));
 
-const heldSearches = onceForName<Search>();
+const uncommittedSearchCache = onceForName<CallSearch>();
 
 /** Returns a search for the writes that stay uncommitted during a transaction of `repo`. */
-const heldBy = (code: Code, repo: string, does: typeof writing): Search =>
-  heldSearches(code, `${repo} ${does === writing}`, () => searchFor(/[Rr]epo/, (_, step) => isWrite(step, does, repo)));
+const uncommittedWriteSearch = (code: Code, repo: string, does: typeof insertsOrChangesRows): CallSearch =>
+  uncommittedSearchCache(code, `${repo} ${does === insertsOrChangesRows}`, () =>
+    defineCallSearch(/[Rr]epo/, (_, step) => isWrite(step, does, repo)),
+  );
 
 /** Finds a cache invalidation reached from `e`. Skips the costly search if the project mentions no cache library, as most do not. */
-const clearedBy = (code: Code, file: FileFacts, e: Expr) => (cacheWords.some(code.mentions) ? findIn(clears, code, file, e) : undefined);
+const findCacheClear = (code: Code, file: FileFacts, e: Expr) =>
+  cacheWords.some(code.mentions) ? findInExpr(libraryCacheClearSearch, code, file, e) : undefined;
 
 /** Text prefilter that matches every file containing a transaction. */
 export const transactionText = /[Rr]epo\.transact|\bMulti\b/;
 
-export function mayBeEarly({ text, reaches }: Unparsed, { code }: ProjectFacts): boolean {
-  if (transactionText.test(text) && (/\bconn\b/.test(text) || reaches([transactionText, tells.word]))) return true;
-  if (transactionText.test(text) && reaches([transactionText, clearsOwn.word])) return true;
-  return cacheWords.some(code.mentions) && reaches([clears.word, transactionText.test(text) ? writes.word : changes.word]);
+export function mayHavePreCommitEffect({ text, reaches }: UnparsedFile, { code }: ProjectFacts): boolean {
+  if (transactionText.test(text) && (/\bconn\b/.test(text) || reaches([transactionText, idOnlyBroadcastSearch.word]))) return true;
+  if (transactionText.test(text) && reaches([transactionText, ownCacheClearSearch.word])) return true;
+  return (
+    cacheWords.some(code.mentions) &&
+    reaches([libraryCacheClearSearch.word, transactionText.test(text) ? rowWriteSearch.word : rowChangeSearch.word])
+  );
 }
 
 /** Returns the cache invalidations, broadcasts and responses that happen while other connections still see the old row. */
-export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): readonly Early[] {
+export function preCommitEffectsIn(file: FileFacts, project: ProjectFacts | undefined): readonly PreCommitEffect[] {
   const code = codeAround(file, project);
   const found = [...clearedBeforeWrite(file, code)];
   const reported = new Set(found.map(({ at }) => functionClauseOf(file, at)?.def));
   for (const { body, steps, repo } of transactionsIn(file)) {
     // Prefer a broadcast that only identifies a row, since its receivers have to query the database.
-    const telling = findIn(tells, code, file, body) ? tells : broadcasts;
-    for (const at of statementsIn(body)) {
-      if (isAnswer(at) && findIn(heldBy(code, repo, writing), code, file, body)) found.push({ kind: 'answered in transaction', body, at });
-      const does = clearedBy(code, file, at) ?? findIn(clearsOwn, code, file, at);
-      const told = does ? undefined : findIn(telling, code, file, at);
+    const telling = findInExpr(idOnlyBroadcastSearch, code, file, body) ? idOnlyBroadcastSearch : broadcastSearch;
+    for (const at of outermostCallsIn(body)) {
+      if (sendsHttpResponse(at) && findInExpr(uncommittedWriteSearch(code, repo, insertsOrChangesRows), code, file, body))
+        found.push({ kind: 'answered in transaction', body, at });
+      const does = findCacheClear(code, file, at) ?? findInExpr(ownCacheClearSearch, code, file, at);
+      const told = does ? undefined : findInExpr(telling, code, file, at);
       if (!does && !told) continue;
       // Inserts do not matter for an invalidation: a new row cannot be cached yet.
-      const matters = does ? changing : writing;
-      const isHeld = (e: Expr | undefined) => e && findIn(heldBy(code, repo, matters), code, file, e);
+      const matters = does ? changesExistingRows : insertsOrChangesRows;
+      const isHeld = (e: Expr | undefined) => e && findInExpr(uncommittedWriteSearch(code, repo, matters), code, file, e);
       const writesInStep = (step: Call) => (step.name === 'run' ? isHeld(step.args[2]) : matters(step));
-      const isEarly = findIn(writes, code, file, at) ? isHeld(at) : isHeld(body) || steps.some(writesInStep);
+      const isEarly = findInExpr(rowWriteSearch, code, file, at) ? isHeld(at) : isHeld(body) || steps.some(writesInStep);
       if (!isEarly || (does && reported.has(calledFunction(file, at)))) continue;
       if (does) found.push({ kind: 'cleared in transaction', body, at, does });
       else if (told) found.push({ kind: 'told in transaction', body, at, does: told });
@@ -136,7 +146,7 @@ export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): re
 }
 
 /** Whether the call sends the HTTP response, such as `render(conn, :show)` or `json(conn, …)`. */
-export const isAnswer = ({ name, args: [conn] }: Call): boolean =>
+export const sendsHttpResponse = ({ name, args: [conn] }: Call): boolean =>
   /^(?:send_resp|send_file|send_download|render|json|text|html|redirect)$/.test(name) && conn !== undefined && isConnection(conn);
 
 /** Whether `e` is `conn`, or a pipeline that starts with it, such as `conn |> put_status(201)`. */
@@ -178,29 +188,33 @@ export function transactionOf(file: FileFacts, call: Call, bodyOf?: (fun: Captur
 
 const isTransaction = (call: Call): boolean => isRepo(call) && /^transact(?:ion(?:_\w+)?)?$/.test(call.name);
 
-export function statementsIn(code: Expr): readonly Call[] {
-  return code.kind === 'call' ? [code] : children(code).flatMap(statementsIn);
+export function outermostCallsIn(code: Expr): readonly Call[] {
+  return code.kind === 'call' ? [code] : children(code).flatMap(outermostCallsIn);
 }
 
-function clearedBeforeWrite(file: FileFacts, code: Code): readonly Early[] {
+function clearedBeforeWrite(file: FileFacts, code: Code): readonly PreCommitEffect[] {
   return functionsIn(file).flatMap((def) =>
-    def.clauses.flatMap(({ clause }): Early[] => {
-      if (!code.mayReachFrom(sourceOf(file), def.name, changes.word, 1)) return [];
-      const calls = statementsIn(clause.body);
+    def.clauses.flatMap(({ clause }): PreCommitEffect[] => {
+      if (!code.mayReachFrom(sourceOf(file), def.name, rowChangeSearch.word, 1)) return [];
+      const calls = outermostCallsIn(clause.body);
       const clearing = calls.flatMap((at) => {
-        const does = clearedBy(code, file, at);
+        const does = findCacheClear(code, file, at);
         // A call that also writes a row is invalidating for that write, not for a later one.
-        return does && !findIn(writes, code, file, at) && !clearsOwnEntry(at, does) ? { at, does, cache: cacheChangedBy(code, does) } : [];
+        return does && !findInExpr(rowWriteSearch, code, file, at) && !clearsConstantKey(at, does)
+          ? { at, does, cache: cacheChangedBy(code, does) }
+          : [];
       });
       const writing =
-        clearing.length > 0 ? calls.filter((call) => findIn(changes, code, file, call, 1) && !clearedBy(code, file, call)) : [];
+        clearing.length > 0
+          ? calls.filter((call) => findInExpr(rowChangeSearch, code, file, call, 1) && !findCacheClear(code, file, call))
+          : [];
       const last = writing.at(-1);
       const after = clearing.filter(({ at }) => last && precedes(file, last, at));
       const caches = new Set(clearing.map(({ cache }) => cache));
       const writesFor = new Map([...caches].map((cache) => [cache, writing.filter((write) => mayHoldRowsOf(code, file, cache, write))]));
       const early = clearing.find(
         (each) =>
-          writesFor.get(each.cache)?.some((write) => precedes(file, each.at, write) && ofOneThing(file, each.at, write)) &&
+          writesFor.get(each.cache)?.some((write) => precedes(file, each.at, write) && shareArgumentVariable(file, each.at, write)) &&
           !after.some((late) => clearsAgain(file, each, late)),
       );
       return early ? [{ kind: 'cleared before write', ...early, write: last }] : [];
@@ -208,21 +222,21 @@ function clearedBeforeWrite(file: FileFacts, code: Code): readonly Early[] {
   );
 }
 
-interface Clearing {
+interface CacheClear {
   readonly at: Call;
   readonly does: CallSite;
 }
 
 /** Whether the call reaches a helper that deletes a constant key, which is unrelated to the call's arguments. */
-function clearsOwnEntry(at: Call, does: CallSite): boolean {
+function clearsConstantKey(at: Call, does: CallSite): boolean {
   const [, key] = stepAt(does).args;
-  return !isCall(does, at) && key?.constant !== undefined;
+  return !isSiteOfCall(does, at) && key?.constant !== undefined;
 }
 
 /** Whether `late` repeats the invalidation `early`: it reaches the same call, or clears the same cache. */
-function clearsAgain(file: FileFacts, early: Clearing, late: Clearing): boolean {
+function clearsAgain(file: FileFacts, early: CacheClear, late: CacheClear): boolean {
   if (early.does.function === late.does.function && early.does.at === late.does.at) return true;
-  const [cache, other] = [early, late].map(({ does, at }) => (isCall(does, at) ? at.args[0] : undefined));
+  const [cache, other] = [early, late].map(({ does, at }) => (isSiteOfCall(does, at) ? at.args[0] : undefined));
   return cache !== undefined && other !== undefined && sameValue(file, cache, other);
 }
 
@@ -236,19 +250,19 @@ function schemasChangedBy(code: Code, file: FileFacts, write: Call): ReadonlySet
   return new Set([...schemasNamed(code, named), ...(site ? schemasOf(code, stepAt(site), new Set(['changes rows'])) : [])]);
 }
 
-const schemasHeld = onceForName<readonly string[]>();
+const schemasByCache = onceForName<readonly string[]>();
 
 /** Whether the cache may hold rows that the write changes. False only if the schemas of both are known and disjoint. */
 function mayHoldRowsOf(code: Code, file: FileFacts, cache: string | undefined, write: Call): boolean {
   const schemasRead = (fn: Summary) => [...schemasIn(code, fn, new Set(['reads rows']))];
-  const held = cache ? schemasHeld(code, cache, () => [...new Set(contentsOf(code, cache).fillers.flatMap(schemasRead))]) : [];
+  const held = cache ? schemasByCache(code, cache, () => [...new Set(cacheContentsOf(code, cache).fillers.flatMap(schemasRead))]) : [];
   if (held.length === 0) return true;
   const written = schemasChangedBy(code, file, write);
   return written.size === 0 || held.some((schema) => written.has(schema));
 }
 
 /** Whether the arguments of the two calls derive from a common variable. */
-function ofOneThing(file: FileFacts, a: Call, b: Call): boolean {
+function shareArgumentVariable(file: FileFacts, a: Call, b: Call): boolean {
   const behind = bindingsBehind(b, file);
   return [...bindingsBehind(a, file)].some((binding) => behind.has(binding));
 }
@@ -257,5 +271,5 @@ const bindingsBehind = onceFor((call: Call, file: FileFacts): ReadonlySet<Bindin
   // Skip foreign key comparisons such as `role.user_id == ^id`: they select a different row than `id` does.
   const refers = (e: Expr) => e.kind === 'binary' && [e.left, e.right].some((side) => side.kind === 'field' && side.name.endsWith('_id'));
   const parts = [...reachedFrom(call.args, (e) => (refers(e) ? [] : inputsOf(file, e)))];
-  return new Set(parts.flatMap((e) => (e.kind === 'variable' && !behaviourTaking(e) && bindingOf(file, e)) || []));
+  return new Set(parts.flatMap((e) => (e.kind === 'variable' && !behaviourFromParameter(e) && bindingOf(file, e)) || []));
 });

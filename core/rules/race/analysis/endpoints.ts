@@ -3,14 +3,14 @@
 import {
   type CallSite,
   callersOfFunction,
-  does,
+  leadsToEffect,
   libraryOf,
   maxFunctions,
   placeOf,
-  runsElsewhere,
+  runsInOtherProcess,
   stepAt,
 } from '../../../analysis/calls/call-graph';
-import { someWay } from '../../../analysis/solver/ways';
+import { someCallPath } from '../../../analysis/solver/call-paths';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { Step, Summary } from '../../../analysis/summaries/summary';
@@ -18,9 +18,9 @@ import { keyOf } from '../../../analysis/values/evaluation/value';
 import { collect, type FileFacts, firstFound } from '../../../elixir/facts';
 import { descendants, keywordValue, tupleItems } from '../../../elixir/ir';
 import { knownBehaviours, splitName } from '../../../libraries/functions';
-import type { Doing } from '../../../libraries/library';
+import type { LibraryEffect } from '../../../libraries/library';
 import * as web from '../../../libraries/web-servers';
-import { isBefore, type ProjectFacts } from '../../../project/project';
+import { isDependencyOlderThan, type ProjectFacts } from '../../../project/project';
 import type { Spec } from '../../../project/start-order';
 import type { Place } from '../../../text/positions';
 import { namedTablesOf } from './stores';
@@ -29,7 +29,7 @@ const usesOneOf = (code: Code, module: string, used: readonly string[]): boolean
   code.moduleNamed(module)?.uses.some((use) => used.includes(use.module)) ?? false;
 
 /** The module that takes the requests, if the child is an endpoint or a web server. */
-export function servedBy(code: Code, { module, plug }: Spec): string | undefined {
+export function requestHandlerOf(code: Code, { module, plug }: Spec): string | undefined {
   if (web.webServers.includes(module)) return plug;
   return code.gatherAt(module, routesIn).some((each) => each.module === module && each.isEndpoint) ? module : undefined;
 }
@@ -61,14 +61,14 @@ const routesIn = (file: FileFacts) =>
     ],
   }));
 
-export interface Served {
+export interface EndpointRoutes {
   readonly module: string;
   readonly routes: readonly Route[];
   /** The files of the endpoint, and of its routers, plugs and sockets. */
   readonly paths: ReadonlySet<string>;
 }
 
-export function servedFrom(code: Code, module: string): Served {
+export function endpointRoutesOf(code: Code, module: string): EndpointRoutes {
   const [modules, paths, routes] = [new Set([module]), new Set<string>(), [] as Route[]];
   for (const name of modules) {
     for (const found of code.gatherAt(name, routesIn).filter((each) => each.module === name)) {
@@ -81,7 +81,7 @@ export function servedFrom(code: Code, module: string): Served {
 }
 
 /** Returns `request`, `LiveView` or `connection` if the endpoint runs `fn` on behalf of such a client. */
-function clientOf({ module, routes, paths }: Served, fn: Summary): string | undefined {
+function clientOf({ module, routes, paths }: EndpointRoutes, fn: Summary): string | undefined {
   if (fn.name === '') return paths.has(fn.path) ? 'request' : undefined;
   const per = /^(?:on_mount|connect)$/.test(fn.name) ? 'connection' : knownBehaviours.get(fn.behaviour ?? '')?.per;
   if (fn.name === 'init' || per === 'job' || per === 'pool') return undefined;
@@ -89,7 +89,7 @@ function clientOf({ module, routes, paths }: Served, fn: Summary): string | unde
   return fn.module === module || routes.some(({ to }) => `.${fn.module}`.endsWith(`.${to}`)) ? per : undefined;
 }
 
-export interface Use extends Place {
+export interface ChildUse extends Place {
   /** The name of the process or table. */
   readonly name: string;
   /** Whether the child is essential: a repo, PubSub, or a job queue that requests use. */
@@ -97,7 +97,7 @@ export interface Use extends Place {
 }
 
 /** A place where a request, a channel or a LiveView fails while the child is not running. */
-export function useOf(project: ProjectFacts, served: Served, spec: Spec): Use | undefined {
+export function findChildUse(project: ProjectFacts, served: EndpointRoutes, spec: Spec): ChildUse | undefined {
   const { code } = project;
   const name = nameOf(spec);
   const isOfEndpoint = spec.module === web.pubSubChild && (pubSubOf(project, served.module) ?? name) === name;
@@ -121,8 +121,8 @@ export function useOf(project: ProjectFacts, served: Served, spec: Spec): Use | 
   const words = [name, ...tables, ...(isOfEndpoint ? [served.module] : [])].map((each) => lastPart(each).replace(/^:/, ''));
   const functions = [...new Set(words.flatMap((word) => code.filesWith([word])))].flatMap((file) => file.functions);
   const uses = functions.flatMap((fn): readonly (readonly [Summary, Place])[] => {
-    if (looksFirst(fn)) return [];
-    const at = fn.steps.findIndex((call) => isUse(call) && !isPrepared(call));
+    if (callsWhereis(fn)) return [];
+    const at = fn.steps.findIndex((call) => isUse(call) && !toleratesMissingProcess(call));
     if (at >= 0) return [[fn, placeOf({ function: fn, at })]];
     // A function that only builds `{:via, Registry, {Name, key}}` also counts as a use.
     const isVia = /Registry$/.test(spec.module) && fn.answer?.constant === ':via' && fn.names.includes(name);
@@ -134,7 +134,7 @@ export function useOf(project: ProjectFacts, served: Served, spec: Spec): Use | 
   // drained.
   return firstFound(isJobs ? [true, false] : [false], (onlyRequests) => {
     const isClient = (fn: Summary): boolean => (onlyRequests ? clientOf(served, fn) === 'request' : clientOf(served, fn) !== undefined);
-    const place = firstRunFor(code, uses, isClient);
+    const place = firstUseReachedByClient(code, uses, isClient);
     return place && { ...place, name, isVital: onlyRequests || isRepo || spec.module === web.pubSubChild };
   });
 }
@@ -146,24 +146,28 @@ function pubSubOf({ config }: ProjectFacts, endpoint: string): string | undefine
   return setting && keyOf(setting.evaluated);
 }
 
-export const looksFirst = ({ steps }: Summary): boolean => steps.some(({ calls }) => /(?:^|\.)whereis$/.test(calls));
+export const callsWhereis = ({ steps }: Summary): boolean => steps.some(({ calls }) => /(?:^|\.)whereis$/.test(calls));
 
 /**
  * Whether the caller survives a missing process. `GenServer` and `Agent` calls exit and need `catch`; others raise, so `rescue` is enough.
  */
-const isPrepared = (call: Step): boolean =>
-  runsElsewhere(call) || call.under.includes('catch') || (call.under.includes('rescue') && !/^(?:GenServer|Agent)\./.test(call.calls));
+const toleratesMissingProcess = (call: Step): boolean =>
+  runsInOtherProcess(call) || call.under.includes('catch') || (call.under.includes('rescue') && !/^(?:GenServer|Agent)\./.test(call.calls));
 
 /** Returns the first of `uses` that a client reaches along a call path that does not handle a missing process. */
-function firstRunFor(code: Code, uses: readonly (readonly [Summary, Place])[], isClient: (fn: Summary) => boolean): Place | undefined {
+function firstUseReachedByClient(
+  code: Code,
+  uses: readonly (readonly [Summary, Place])[],
+  isClient: (fn: Summary) => boolean,
+): Place | undefined {
   const isUnprepared = (site: CallSite): boolean =>
-    !runsElsewhere(stepAt(site)) && !stepAt(site).under.includes('catch') && !looksFirst(site.function);
+    !runsInOtherProcess(stepAt(site)) && !stepAt(site).under.includes('catch') && !callsWhereis(site.function);
   const followed = new Set<Summary>();
   const mayFollow = (fn: Summary): boolean =>
     !followed.has(fn) && followed.add(fn).size <= 4 * maxFunctions && fn.callback === undefined && fn.name !== '';
   const callers = (fn: Summary) => callersOfFunction(code, fn).flatMap((site) => (isUnprepared(site) ? site.function : []));
   return uses.find(
-    ([start]) => someWay(start, { callers, stopAt: (fn) => isClient(fn) || (mayFollow(fn) ? undefined : false) }).found,
+    ([start]) => someCallPath(start, { callers, stopAt: (fn) => isClient(fn) || (mayFollow(fn) ? undefined : false) }).found,
   )?.[1];
 }
 
@@ -171,9 +175,9 @@ const reaches = (code: Code, module: string, names: readonly string[], word: Reg
   names.some((name) => code.mayReach(`${module}.${name}`, word, hops));
 
 /** Whether the child may need the endpoint as soon as it runs: for its URL, its secret, or a broadcast. */
-export function needsEndpoint(project: ProjectFacts, served: Served, { module, mentions }: Spec): boolean {
+export function needsEndpoint(project: ProjectFacts, served: EndpointRoutes, { module, mentions }: Spec): boolean {
   const { code } = project;
-  const ownsPubSub = isBefore(project, web.endpoint.package, web.endpoint.ownsPubSubBefore);
+  const ownsPubSub = isDependencyOlderThan(project, web.endpoint.package, web.endpoint.ownsPubSubBefore);
   if (ownsPubSub && (usesOneOf(code, module, web.trackers) || reaches(code, module, ['start_link', 'init'], /PubSub|pubsub/))) return true;
   if (web.draining.test(module)) return true;
   if (mentions.some((each) => each === served.module || each.startsWith(`${served.module}.`))) return true;
@@ -190,13 +194,15 @@ const workersIn = ({ modules }: FileFacts): readonly string[] =>
   modules.filter(({ uses }) => uses.some(({ module }) => module.endsWith('Worker'))).map(({ name }) => name);
 
 /** Whether the child is assumed to depend on no other child: a repo, or a library's child other than the job queue. */
-export const standsAlone = (code: Code, { module }: Spec): boolean =>
+export const needsNoOtherChild = (code: Code, { module }: Spec): boolean =>
   code.defines(module) ? usesOneOf(code, module, web.repos) : module !== web.jobsChild;
 
-const waiting: ReadonlySet<Doing> = new Set(['reads rows', 'changes rows', 'inserts rows', 'asks another system']);
+const slowEffects: ReadonlySet<LibraryEffect> = new Set(['reads rows', 'changes rows', 'inserts rows', 'asks another system']);
 
 export const isSlowToStart = (code: Code, { module }: Spec): boolean =>
-  code.functionsNamed(`${module}.init`).some(({ steps }) => steps.some((call) => !runsElsewhere(call) && does(code, call, waiting)));
+  code
+    .functionsNamed(`${module}.init`)
+    .some(({ steps }) => steps.some((call) => !runsInOtherProcess(call) && leadsToEffect(code, call, slowEffects)));
 
 export const isDrainer = (code: Code, { module }: Spec): boolean =>
   web.draining.test(module) || reaches(code, module, ['terminate'], web.draining);

@@ -8,7 +8,7 @@ import { ancestorsOf, callsTo, exprsIn, type FileFacts, functionClauseOf, parent
 import { bothOrders, type Call, descendants, type Expr, tupleItems } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 import { rowWrittenBy } from './ets-columns';
-import { tellsWinner } from './ets-conditional-inserts';
+import { returnsSuccessAndFailure } from './ets-conditional-inserts';
 
 export interface Claim {
   readonly asked: Call;
@@ -16,7 +16,7 @@ export interface Claim {
   readonly table: Expr;
 }
 
-const reading = ['select', 'match', 'match_object', 'tab2list', 'lookup'].map((name) => `:ets.${name}`);
+const etsReadFunctions = ['select', 'match', 'match_object', 'tab2list', 'lookup'].map((name) => `:ets.${name}`);
 
 /** The number of reads before a write that are considered as its source. */
 const maxReads = 6;
@@ -26,16 +26,16 @@ export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
     const [clause, [table, given]] = [functionClauseOf(file, write), write.args];
     if (!clause || !table || !given) return [];
     const key = write.name === 'insert' ? tupleItems(definitionOf(file, given))[0] : given;
-    const reads = callsTo(file, reading, { ids: { start: clause.ids.start, end: write.id } }).slice(-maxReads);
+    const reads = callsTo(file, etsReadFunctions, { ids: { start: clause.ids.start, end: write.id } }).slice(-maxReads);
     const asked = reads.find((read) => {
       const [from, by] = read.args;
       if (!key || !from || !sameValue(file, from, table) || !precedes(file, read, write)) return false;
       if (!(read.name === 'lookup' && by ? sameValue(file, by, key) : dependsOn(file, key, read))) return false;
       const columns = rowWrittenBy(code, file, write)?.columns;
-      return statesAskedFor(file, read, write).some(([at, state]) => {
+      return columnTestsBefore(file, read, write).some(([at, state]) => {
         const [old, value] = [constantOf(file, state), columns?.get(at)];
         // After a lookup by key, the write is a claim only if it stores an owner, or the caller learns whether it won.
-        if (read.name === 'lookup' && constantOf(file, value) !== undefined && !tellsWinner(clause.clause.body)) return false;
+        if (read.name === 'lookup' && constantOf(file, value) !== undefined && !returnsSuccessAndFailure(clause.clause.body)) return false;
         return at > 0 && value && /^:(?!_$|"?\$)/.test(old ?? '') && constantOf(file, value) !== old && !dependsOn(file, value, read);
       });
     });
@@ -43,24 +43,24 @@ export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
   });
 }
 
-type Test = readonly [column: number, value: Expr];
+type ColumnTest = readonly [column: number, value: Expr];
 
 /**
  * Returns the values that columns are tested against between the read and the write: in a match specification, a pattern or a condition.
  */
-function statesAskedFor(file: FileFacts, read: Call, write: Call): readonly Test[] {
+function columnTestsBefore(file: FileFacts, read: Call, write: Call): readonly ColumnTest[] {
   const [, given] = read.name === 'lookup' ? [] : read.args;
   const spec = given && definitionOf(file, given);
   const [head, guards] = spec?.kind === 'list' ? tupleItems(spec.items[0]) : [spec];
   const equalities = guards ? [...descendants(guards)].map((e) => tupleItems(e, 3)).filter(([operator]) => isEquality(operator)) : [];
   const ofSpec = tupleItems(head).map(
-    (item, at): Test => [at, equalities.find(([, left]) => left && sameValue(file, left, item))?.[2] ?? item],
+    (item, at): ColumnTest => [at, equalities.find(([, left]) => left && sameValue(file, left, item))?.[2] ?? item],
   );
   const between = [...exprsIn(file, { ids: { start: read.id, end: write.id } }), ...ancestorsOf(file, write)];
-  const ofCode = between.flatMap((e): readonly Test[] => {
+  const ofCode = between.flatMap((e): readonly ColumnTest[] => {
     if (e.range.start > write.range.start) return [];
     if (e.kind === 'binary' && /^===?$/.test(e.operator))
-      return bothOrders(e).flatMap(([column, value]): Test[] => {
+      return bothOrders(e).flatMap(([column, value]): ColumnTest[] => {
         const last = pathOf(file, column).at(-1);
         return last?.step === 'tuple' && dependsOn(file, column, read) ? [[last.index, value]] : [];
       });

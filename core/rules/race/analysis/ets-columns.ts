@@ -1,13 +1,13 @@
 /** Determines which ETS column a value was read from, and which row a call writes. Follows helpers that wrap a single read or write. */
 
-import { findNamed } from '../../../analysis/solver/flow';
-import type { Api } from '../../../analysis/stores/lost-updates';
+import { parameterizedFind } from '../../../analysis/solver/flow';
+import type { StoreAccesses } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, boundTo, type Path, parameterOf } from '../../../analysis/values/bindings';
 import { calledFunction, clausesCalledBy, definitionOf, dependenciesOf, dependsOn, partOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { parametersAt } from '../../../analysis/values/flow/backward';
-import { asOperand, filled, parameterSlots, slot, templateOf } from '../../../analysis/values/templates';
+import { asOperand, fillTemplate, parameterSlots, slot, templateOf } from '../../../analysis/values/templates';
 import { callsIn, type FileFacts, type FunctionClause, findFunction, findModule, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import {
   atomOrTagOf,
@@ -28,15 +28,15 @@ export interface Column {
   readonly at: number;
   /** Code for the default value used when the row is missing. */
   readonly missing?: string | undefined;
-  readonly step?: Step | undefined;
+  readonly step?: CounterStep | undefined;
 }
 
-export interface Step {
+export interface CounterStep {
   readonly by: Expr;
   readonly subtracts: boolean;
 }
 
-export interface Reading {
+export interface EtsReadContext {
   readonly code: Code | undefined;
   readonly file: FileFacts;
   readonly read: Call;
@@ -45,11 +45,11 @@ export interface Reading {
 }
 
 /** Returns the ETS column that the part of `e` at `path` was read from. */
-export function columnOf(reading: Reading, e: Expr | undefined, path: Path = []): Column | undefined {
+export function columnOf(reading: EtsReadContext, e: Expr | undefined, path: Path = []): Column | undefined {
   const { file, read, codeFor = (each) => textOf(file, each.range) } = reading;
   if (e === read) return columnRead(reading, path, codeFor);
   const withDefault = (found: Column | undefined, otherwise: Expr | undefined): Column | undefined =>
-    found && { ...found, missing: otherwise && (found.step ? beforeStep(file, otherwise, found.step) : codeFor(otherwise)) };
+    found && { ...found, missing: otherwise && (found.step ? valueBeforeStep(file, otherwise, found.step) : codeFor(otherwise)) };
   switch (e?.kind) {
     case 'variable': {
       const source = bindingOf(file, e)?.source;
@@ -92,13 +92,13 @@ export function columnOf(reading: Reading, e: Expr | undefined, path: Path = [])
   }
 }
 
-function columnRead({ code, file, read }: Reading, path: Path, codeFor: (e: Expr) => string | undefined): Column | undefined {
+function columnRead({ code, file, read }: EtsReadContext, path: Path, codeFor: (e: Expr) => string | undefined): Column | undefined {
   const [[, , position, otherwise], [first, second, more]] = [read.args, path];
   if (calledName(read) === ':ets.lookup')
     return first?.step === 'list' && second?.step === 'tuple' && !more ? { at: second.index } : undefined;
   if (calledName(read) === ':ets.lookup_element')
     return position?.kind === 'integer' && !first ? { at: position.value - 1, missing: otherwise && codeFor(otherwise) } : undefined;
-  return helperOf(code, file, read, path)?.column;
+  return helperAccessOf(code, file, read, path)?.column;
 }
 
 /** Returns the clause that handles only the "row not found" result of a lookup. */
@@ -109,7 +109,7 @@ export const missingClauseOf = (clauses: readonly Clause[]): Clause | undefined 
   });
 
 /** Returns code for the number that becomes `initial` after the step: `0` for an initial value of 1 and a step of `+ 1`. */
-export function beforeStep(file: FileFacts, initial: Expr, { by, subtracts }: Step): string {
+export function valueBeforeStep(file: FileFacts, initial: Expr, { by, subtracts }: CounterStep): string {
   const [first, amount] = [textOf(file, initial.range), textOf(file, by.range)];
   if (initial.kind === 'integer' && by.kind === 'integer') return String(initial.value + (subtracts ? by.value : -by.value));
   if (first === (subtracts ? `-${amount}` : amount)) return '0';
@@ -121,10 +121,10 @@ export function beforeStep(file: FileFacts, initial: Expr, { by, subtracts }: St
 const etsCallsIn = onceFor((own: FunctionClause, file: FileFacts) => callsIn(file, own).filter(({ module }) => module === ':ets'));
 
 /** A helper call with its arguments as source text, and the path to the relevant part of its result. */
-type Question = Pick<Call, 'module' | 'name'> & { readonly args: readonly string[]; readonly path: Path; readonly isLocal: boolean };
+type HelperCallQuery = Pick<Call, 'module' | 'name'> & { readonly args: readonly string[]; readonly path: Path; readonly isLocal: boolean };
 
 /** If the called function wraps a single ETS read or write, returns its table and key as code that is valid at the call site. */
-function rowsBehind(file: FileFacts, { module, name, args, path, isLocal }: Question) {
+function rowsAccessedByHelper(file: FileFacts, { module, name, args, path, isLocal }: HelperCallQuery) {
   const home = findModule(file, module);
   const [own, other] = (home && findFunction(home, name, args.length))?.clauses ?? [];
   const [call, second] = own && !other ? etsCallsIn(own, file) : [];
@@ -137,7 +137,7 @@ function rowsBehind(file: FileFacts, { module, name, args, path, isLocal }: Ques
     const template = e && templateOf(file, boundTo(file, e) ?? e, parameterSlots(file));
     const moved = isLocal ? template : template?.replace(/@\w+|__MODULE__/g, (word) => constant(word) ?? slot('unknown'));
     const callsOwnFunction = !isLocal && /(?<![\w.])[a-z_]\w*[?!]?\(/.test(moved ?? '');
-    return moved && !callsOwnFunction ? filled(moved, (at) => args[positionOf(+at)] ?? codeFor(own.defaults.get(+at))) : undefined;
+    return moved && !callsOwnFunction ? fillTemplate(moved, (at) => args[positionOf(+at)] ?? codeFor(own.defaults.get(+at))) : undefined;
   };
   const table = codeFor(store.kind === 'call' && !store.args[0] ? definitionOf(file, store) : store);
   if (/^lookup(?:_element)?$/.test(call.name) && dependsOn(file, body, call)) {
@@ -151,30 +151,32 @@ function rowsBehind(file: FileFacts, { module, name, args, path, isLocal }: Ques
   return [{ table, key: codeFor(key), column: undefined, writes }];
 }
 
-function helperOf(code: Code | undefined, file: FileFacts, call: Call, path: Path = []) {
+function helperAccessOf(code: Code | undefined, file: FileFacts, call: Call, path: Path = []) {
   const { module = '', name } = call;
   if (!calledFunction(file, call) && !code?.mayReach(calledName(call), /:ets\b/, 0)) return undefined;
   const args = call.args.map(({ range }) => textOf(file, range));
   const question = { module, name, args, path, isLocal: moduleOf(file, call)?.name === module };
-  const rows = findModule(file, module) ? rowsBehind(file, question) : code?.gatherAt(module, findNamed('ETS row', question, rowsBehind));
-  return rows?.[0] as ReturnType<typeof rowsBehind>[number] | undefined;
+  const rows = findModule(file, module)
+    ? rowsAccessedByHelper(file, question)
+    : code?.gatherAt(module, parameterizedFind('ETS row', question, rowsAccessedByHelper));
+  return rows?.[0] as ReturnType<typeof rowsAccessedByHelper>[number] | undefined;
 }
 
 /** Returns the helper calls that read the same row as one of the writes in `direct`, and feed its value. */
-export function helperReads(code: Code, file: FileFacts, direct: Api): Api {
+export function helperReads(code: Code, file: FileFacts, direct: StoreAccesses): StoreAccesses {
   return direct.flatMap(({ store, key, value }) => {
     if (!store || !key || !value) return [];
     const isWritten = (e: Expr, text: string | undefined): boolean =>
       text !== undefined && [textOf(file, e.range), textOf(file, definitionOf(file, e).range), constantOf(file, e)].includes(text);
     return [...dependenciesOf(file, value)].flatMap((call) => {
-      const row = call.kind === 'call' && helperOf(code, file, call);
+      const row = call.kind === 'call' && helperAccessOf(code, file, call);
       return row && !row.writes && isWritten(store, row.table) && isWritten(key, row.key) ? { call, store, key } : [];
     });
   });
 }
 
 /** The row that an ETS call writes. */
-export interface Row {
+export interface WrittenRow {
   /** The table and the key, as source text. */
   readonly table: string;
   readonly key: string;
@@ -186,11 +188,11 @@ export interface Row {
   readonly result: string;
 }
 
-export function rowWrittenBy(code: Code, file: FileFacts, call: Call): Row | undefined {
+export function rowWrittenBy(code: Code, file: FileFacts, call: Call): WrittenRow | undefined {
   const [store, second, third] = call.args;
   const codeFor = (e: Expr): string => textOf(file, e.range);
   if (call.module !== ':ets') {
-    const { table, key, writes } = helperOf(code, file, call) ?? {};
+    const { table, key, writes } = helperAccessOf(code, file, call) ?? {};
     const value = writes && call.args[writes.at];
     return table && key && value ? { table, key, columns: new Map([[1, value]]), inserts: true, result: writes.result } : undefined;
   }

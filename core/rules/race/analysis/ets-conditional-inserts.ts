@@ -5,7 +5,7 @@ import { branchesOf, definitionOf, resultsOf, sameValue } from '../../../analysi
 import { notFoundBranches } from '../../../analysis/values/not-found-branches';
 import { ancestorsOf, callsTo, collect, enclosing, type FileFacts } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, callsBelow, conditionOf, type Expr, tupleItems } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
+import { hasAnyEffect } from '../../../libraries/functions';
 
 /** A lookup (`asked`), and the insert in its "not found" branch. */
 export interface ConditionalInsert {
@@ -33,11 +33,13 @@ export const conditionalInserts = (file: FileFacts): readonly ConditionalInsert[
     return insert ? { asked, insert, table, key, absent, choice, present: choice && branchesOf(choice).find((e) => e !== absent) } : [];
   });
 
-const starting =
+const workStartingFunctions =
   /^(?:Kernel\.(?:spawn\w*|send)|(?:Dynamic|Task\.)?Supervisor\.(?:start_child|async\w*)|\w+Supervisor\.start_child|Task\.(?:start\w*|async\w*)|(?:GenServer|Agent)\.(?:start\w*|cast)|Process\.send\w*|Port\.open|:gen_tcp\.connect|:gen_udp\.open|:ets\.new)$/;
 
 const startsWork = (call: Call): boolean =>
-  doesAny(call, 'starts child', 'inserts job') || starting.test(calledName(call)) || /(?:^|\.)Repo\.insert!?$/.test(calledName(call));
+  hasAnyEffect(call, 'starts child', 'inserts job') ||
+  workStartingFunctions.test(calledName(call)) ||
+  /(?:^|\.)Repo\.insert!?$/.test(calledName(call));
 
 /** Returns the consequence of two callers both finding the row missing, or undefined if the second insert is harmless. */
 export function harmOf(
@@ -53,15 +55,15 @@ export function harmOf(
   );
   if (update) return update.name === 'update_counter' ? 'counts lost' : undefined;
   const [won, lost] = [resultsOf(absent), resultsOf(present)];
-  return won.every((e) => e === insert || isYes(e)) && lost.every(isNo) ? 'two winners' : undefined;
+  return won.every((e) => e === insert || isSuccessResult(e)) && lost.every(isFailureResult) ? 'two winners' : undefined;
 }
 
-export const tellsWinner = (code: Expr): boolean => [isYes, isNo].every((is) => resultsOf(code).some(is));
+export const returnsSuccessAndFailure = (code: Expr): boolean => [isSuccessResult, isFailureResult].every((is) => resultsOf(code).some(is));
 
-function isYes(e: Expr): boolean {
+function isSuccessResult(e: Expr): boolean {
   return /^(?:true|ok)$/.test(atomOrTagOf(e) ?? '');
 }
 
-function isNo(e: Expr): boolean {
+function isFailureResult(e: Expr): boolean {
   return /^(?:false|error)$/.test(atomOrTagOf(e) ?? '');
 }

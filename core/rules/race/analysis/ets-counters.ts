@@ -15,7 +15,7 @@ const isScaling = (e: Expr): boolean => (e.kind === 'binary' ? /^[*/]$/.test(e.o
 /** Whether the update is of a counter or balance: a sum that `:ets.update_counter` could maintain, or that is checked before the write. */
 export function isCounter(file: FileFacts, update: LostUpdate): boolean {
   const { read, write } = update;
-  return isSumOf(file, write.value, read.call) && !isRate(file, update) && (onlyAdds(file, update) || isChecked(file, update));
+  return isSumOf(file, write.value, read.call) && !isRate(file, update) && (onlyAdds(file, update) || isComparedBeforeWrite(file, update));
 }
 
 /** Whether every written column derives from the read and is not a map, as with sums and unchanged copies. */
@@ -25,7 +25,7 @@ function onlyAdds(file: FileFacts, { read, write }: LostUpdate): boolean {
   return row.items.slice(1).every((column) => dependsOn(file, column, read.call) && definitionOf(file, column).kind !== 'map');
 }
 
-function isChecked(file: FileFacts, { read, write }: LostUpdate): boolean {
+function isComparedBeforeWrite(file: FileFacts, { read, write }: LostUpdate): boolean {
   const outermost = [...ancestorsOf(file, write.call)].filter(({ kind }) => /^(?:if|case|cond|with)$/.test(kind)).at(-1);
   const compares = (e: Expr) => e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && e.id < write.call.id && dependsOn(file, e, read.call);
   return outermost !== undefined && [...descendants(outermost)].some(compares);
@@ -36,16 +36,16 @@ function isChecked(file: FileFacts, { read, write }: LostUpdate): boolean {
  * the other writer sets.
  */
 export function losesEntries(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
-  const own = keysSet(update, file);
+  const own = keysSetBy(update, file);
   if (own.includes(undefined)) return ![...dependenciesOf(file, update.write.value)].some((e) => calledName(e) === 'Enum.take');
   const setsOthers = (keys: typeof own): boolean => keys.length > 0 && !keys.some((key) => own.includes(key));
   const isRival = (other: LostUpdate): boolean =>
-    other.read.call !== update.read.call && setsOthers(keysSet(other, file)) && sameOrAbsent(file, other.write.store, update.write.store);
+    other.read.call !== update.read.call && setsOthers(keysSetBy(other, file)) && sameOrAbsent(file, other.write.store, update.write.store);
   return own.length > 0 && all.some(isRival);
 }
 
 /** Returns the keys that an update sets in the collection it read. An undefined entry means a computed key or an added item. */
-const keysSet = onceFor(({ read, write }: LostUpdate, file: FileFacts): readonly (string | undefined)[] => {
+const keysSetBy = onceFor(({ read, write }: LostUpdate, file: FileFacts): readonly (string | undefined)[] => {
   const isOld = (e: Expr | undefined): boolean => e !== undefined && dependsOn(file, e, read.call);
   const keysOf = (e: Expr) => (pairsOf(e).length > 0 ? pairsOf(e).map(({ key }) => constantOf(file, key)) : [undefined]);
   return [...dependenciesOf(file, write.value)].flatMap((e) => {

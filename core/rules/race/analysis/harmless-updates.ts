@@ -1,6 +1,6 @@
 /** Reads and writes that look like a lost update and lose nothing. */
 
-import { runnersOf, summaryAround } from '../../../analysis/calls/call-graph';
+import { enclosingRunnersOf, summaryAround } from '../../../analysis/calls/call-graph';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { isTestSupport } from '../../../analysis/stores/single-writer';
@@ -25,7 +25,7 @@ export function isNamedHarmless(file: FileFacts, { read, write }: LostUpdate): b
   const fn = summaryAround(file, write.call);
   if (fn && isTestSupport(fn)) return true;
   const opens = (name: string) => !name.startsWith(':poolboy.') && hasWord(lastPart(name), transactionWords);
-  const isInside = (call: Call) => runnersOf(file, call).some(opens);
+  const isInside = (call: Call) => enclosingRunnersOf(file, call).some(opens);
   const takesHandle = ({ args: [first, key] }: Call) =>
     key && first?.kind === 'variable' && /^(?:tx|txn|trx|transaction)$/.test(first.name);
   const isOfConnection = ({ args: [first] }: Call) => isVariable(first, 'socket');

@@ -1,11 +1,11 @@
 /** The subscribers that read rows when they receive a broadcast. */
 
-import { type CallSite, callSitesInFunction, does, placeOf, stepAt } from '../../../analysis/calls/call-graph';
-import { rowsRead } from '../../../analysis/stores/local-caches';
-import { described, perFunction } from '../../../analysis/summaries/descriptions';
+import { type CallSite, callSitesInFunction, leadsToEffect, placeOf, stepAt } from '../../../analysis/calls/call-graph';
+import { rowReadEffects } from '../../../analysis/stores/local-caches';
+import { lookUpDescription, perFunction } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { clausesOf, definitionOf } from '../../../analysis/values/data-flow';
-import { isTuple, overlap, type Shape, shapeOfPattern } from '../../../analysis/values/pattern-matching';
+import { isTuple, type Shape, shapeOfPattern, shapesOverlap } from '../../../analysis/values/pattern-matching';
 import { collect, type FileFacts, onceFor } from '../../../elixir/facts';
 import { libraryFunctionOf } from '../../../libraries/functions';
 
@@ -22,8 +22,8 @@ export function readerOf(code: Code, file: FileFacts, broadcast: CallSite, given
   return (word ? code.filesWith(['handle_info', word]) : [])
     .flatMap(({ functions }) => functions.filter(({ name }) => name === 'handle_info').flatMap(callSitesInFunction))
     .find((site) => {
-      const head = described(file, code, site.function, headsIn)?.[stepAt(site).clause];
-      return (term?.onlyNames || labelOf(head)) && overlap(head, message) && does(code, stepAt(site), rowsRead);
+      const head = lookUpDescription(file, code, site.function, headsIn)?.[stepAt(site).clause];
+      return (term?.onlyNames || labelOf(head)) && shapesOverlap(head, message) && leadsToEffect(code, stepAt(site), rowReadEffects);
     });
 }
 

@@ -1,25 +1,25 @@
 /** Finds the side effects that run twice when two requests both pass a check on an Ecto row, and estimates their cost. */
 
-import { type CallSite, callSitesIn, libraryOf, placeOf, searchFor, stepAt } from '../../../analysis/calls/call-graph';
-import { clientOr, hasEffect } from '../../../analysis/calls/external-effects';
-import type { Entry } from '../../../analysis/processes/entry-points';
+import { type CallSite, callSitesIn, defineCallSearch, libraryOf, placeOf, stepAt } from '../../../analysis/calls/call-graph';
+import { clientOrWordsPattern, hasExternalEffect } from '../../../analysis/calls/external-effects';
+import type { ProcessEntryPoint } from '../../../analysis/processes/entry-points';
 import type { Race } from '../../../analysis/ranking';
 import { lastPart } from '../../../analysis/sources/project-sources';
-import { type Stake, valuableIn } from '../../../analysis/stores/stakes';
+import { type Stake, valuableKindIn } from '../../../analysis/stores/stakes';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import type { Step } from '../../../analysis/summaries/summary';
-import { ingredientsOf, precedes } from '../../../analysis/values/data-flow';
+import { dependenciesInFileOf, precedes } from '../../../analysis/values/data-flow';
 import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
 import { type Call, descendants, stringValue } from '../../../elixir/ir';
-import { doesAny, knownBehaviours, modulesThat, namesOf, splitName } from '../../../libraries/functions';
+import { bareFunctionNames, hasAnyEffect, knownBehaviours, modulesWithEffect, splitName } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import type { ConditionalInsert } from './repo-conditional-inserts';
 import { claimBefore } from './row-claims';
 import type { Transition } from './row-transitions';
-import { additionBy, isWorth } from './row-updates';
+import { additionBy, isSpendable } from './row-updates';
 
-export interface Twice {
+export interface RepeatedEffect {
   readonly what: string;
   /** Whether the repetition may be harmless: a second job may find nothing to do, or an external system may deduplicate the request. */
   readonly isMild: boolean;
@@ -36,12 +36,12 @@ export interface Twice {
  * Returns the most harmful effect that two requests both perform after passing the transition's check, whether before, during or after the
  * update.
  */
-export function doneTwice(
+export function worstRepeatedEffect(
   file: FileFacts,
   transition: Transition,
-  noticed: readonly Twice[],
+  noticed: readonly RepeatedEffect[],
   project: ProjectFacts | undefined,
-): Twice | undefined {
+): RepeatedEffect | undefined {
   const { update, test, guarded, row } = transition;
   const all = noticed.filter(({ at, isSum }) => {
     if (at.range.start < Math.max(test.range.start, guarded.range.start) || at.range.end > guarded.range.end) return false;
@@ -54,34 +54,38 @@ export function doneTwice(
 }
 
 /** Returns the clause's side effects that are observable when repeated, such as emails, jobs and payments. */
-export function noticedIn(file: FileFacts, { clause }: FunctionClause, project: ProjectFacts | undefined): readonly Twice[] {
+export function observableEffectsIn(
+  file: FileFacts,
+  { clause }: FunctionClause,
+  project: ProjectFacts | undefined,
+): readonly RepeatedEffect[] {
   const code = codeAround(file, project);
   const sites = new Map(callSitesIn(file, clause.body).map((site) => [placeOf(site).range.start, site]));
-  return [...descendants(clause.body)].flatMap((at): readonly Twice[] => {
+  return [...descendants(clause.body)].flatMap((at): readonly RepeatedEffect[] => {
     const site = at.kind === 'call' ? sites.get(at.callee.start) : undefined;
     if (at.kind !== 'call' || !site) return [];
     const sum = additionBy(file, at, undefined, project);
-    const stake: Stake = { kind: valuableIn(wordsIn(sum?.field ?? '')) ?? 'money' };
-    const does = seenByOthers(code, site);
-    const changed: readonly Twice[] =
-      sum && isWorth(sum) ? [{ what: `\`${sum.field}\` is changed twice`, isMild: false, at, isSum: true, stake }] : [];
+    const stake: Stake = { kind: valuableKindIn(wordsIn(sum?.field ?? '')) ?? 'money' };
+    const does = observableEffectSearch(code, site);
+    const changed: readonly RepeatedEffect[] =
+      sum && isSpendable(sum) ? [{ what: `\`${sum.field}\` is changed twice`, isMild: false, at, isSum: true, stake }] : [];
     // A repeat is rejected if it has an idempotency key, or refunds or captures a charge in full.
     const isRefused =
       hasKey(file, at, /idempoten/i) ||
       (does !== undefined && /Refund\.create|\.capture$/.test(stepAt(does).calls) && !hasKey(file, at, /^amount$/));
     const paid = isRefused || changed.length > 0 ? undefined : stakeOfStep(code, site, at.replaces);
     if (paid) return [{ what: `\`${(at.replaces ?? at).name}\` runs twice`, isMild: true, at, stake: paid }];
-    return does ? [...changed, { what: whatIs(stepAt(does)), isMild: true, at, isRefused }] : changed;
+    return does ? [...changed, { what: describeRepetition(stepAt(does)), isMild: true, at, isRefused }] : changed;
   });
 }
 
 /** Whether the call's arguments contain an option, field or header that matches `key`. */
 const hasKey = (file: FileFacts, call: Call, key: RegExp): boolean =>
-  ingredientsOf(file, call).some((e) => key.test(e.kind === 'atom' ? e.value : (stringValue(e) ?? '')));
+  dependenciesInFileOf(file, call).some((e) => key.test(e.kind === 'atom' ? e.value : (stringValue(e) ?? '')));
 
-const paying = /^(?:credit|debit|refund|payout|charge|deposit|withdraw|award|reward|bonus|coins|credits|wallets?|ledger)$/;
-const idempotence = /on_conflict|exists\?|idempoten/;
-const delivering = /^(?:fulfil+(?:ment)?|ship|shipments?)$/;
+const payingWords = /^(?:credit|debit|refund|payout|charge|deposit|withdraw|award|reward|bonus|coins|credits|wallets?|ledger)$/;
+const idempotenceMarkers = /on_conflict|exists\?|idempoten/;
+const deliveryWords = /^(?:fulfil+(?:ment)?|ship|shipments?)$/;
 
 /**
  * Returns the stake if the callee is a project function named after paying or delivering, and every call inserts a row, increments a field
@@ -92,22 +96,22 @@ function stakeOfStep(code: Code, site: CallSite, wrapper: Call | undefined): Sta
   const { module, name } = splitName(called);
   // The module name counts for `Credits.add`, but not for `Credits.update_withdrawal`, which only edits a row.
   const named = module === site.function.module || /^(?:update|change|set|mark)_/.test(name) ? name : `${lastPart(module)} ${name}`;
-  const kind = hasWord(named, paying) ? 'money' : hasWord(named, delivering) ? 'stock' : undefined;
+  const kind = hasWord(named, payingWords) ? 'money' : hasWord(named, deliveryWords) ? 'stock' : undefined;
   // Exclude notifications about a payment, such as `send_refund_email`.
   if (!kind || hasWord(named, /^(?:e?mails?|notif\w+|log|audit|track|broadcast)$/) || !code.defines(module)) return undefined;
-  const effect = accumulating(code, site);
-  const mayFindItDone = code.mayReach(called, idempotence, 1);
+  const effect = cumulativeEffectSearch(code, site);
+  const mayFindItDone = code.mayReach(called, idempotenceMarkers, 1);
   return effect && !mayFindItDone && !/Refund\.create/.test(stepAt(effect).calls) ? { kind } : undefined;
 }
 
-const accumulating = searchFor(clientOr('insert', 'update_all'), (code, step) =>
-  libraryOf(code, step)?.does === 'inserts rows' ? hasEffect(step) : isNoticed(code, step) && !isMail(step),
+const cumulativeEffectSearch = defineCallSearch(clientOrWordsPattern('insert', 'update_all'), (code, step) =>
+  libraryOf(code, step)?.does === 'inserts rows' ? hasExternalEffect(step) : isObservableEffect(code, step) && !isMail(step),
 );
 
-const senders = namesOf([...modulesThat('sends mail'), ...modulesThat('inserts job')]);
-const seenByOthers = searchFor(clientOr(...senders, 'update_all'), isNoticed);
+const mailAndJobModuleNames = bareFunctionNames([...modulesWithEffect('sends mail'), ...modulesWithEffect('inserts job')]);
+const observableEffectSearch = defineCallSearch(clientOrWordsPattern(...mailAndJobModuleNames, 'update_all'), isObservableEffect);
 
-function isNoticed(code: Code, step: Step): boolean {
+function isObservableEffect(code: Code, step: Step): boolean {
   const { calls, args } = step;
   if (isJob(step))
     return !args.some(({ from }) => from.some((source) => typeof source === 'string' && isUniqueWorker(code, splitName(source).module)));
@@ -116,38 +120,45 @@ function isNoticed(code: Code, step: Step): boolean {
   return isMail(step) || (does === 'asks another system' && !idempotent && /\.(?:post|request|create|capture)!?$/.test(calls));
 }
 
-const isJob = ({ calls }: Step): boolean => doesAny(splitName(calls), 'inserts job');
-const isMail = ({ calls }: Step): boolean => doesAny(splitName(calls), 'sends mail');
+const isJob = ({ calls }: Step): boolean => hasAnyEffect(splitName(calls), 'inserts job');
+const isMail = ({ calls }: Step): boolean => hasAnyEffect(splitName(calls), 'sends mail');
 
 export const isUniqueWorker = (code: Code, worker: string): boolean =>
   code.moduleNamed(worker)?.uses.some(({ module, options }) => knownBehaviours.get(module)?.per === 'job' && 'unique' in options) ?? false;
 
-function whatIs(step: Step): string {
+function describeRepetition(step: Step): string {
   if (isMail(step)) return 'the email is sent twice';
   if (isJob(step)) return 'the job is inserted twice';
   return step.calls.endsWith('update_all') ? 'a number is changed twice' : `\`${step.calls}\` runs twice`;
 }
 
-const payments = /^(?:paid|payments?|payouts?|refund(?:ed|s)?|purchases?|checkout|charged?|withdrawals?|redeem(?:ed)?|redemptions?)$/;
+const paymentStateWords =
+  /^(?:paid|payments?|payouts?|refund(?:ed|s)?|purchases?|checkout|charged?|withdrawals?|redeem(?:ed)?|redemptions?)$/;
 
 /**
  * Describes a transition as a race. If the repeated effect has no stake, derives one from the row: it is a payment, or is being assigned an
  * owner.
  */
-export function raceOf(file: FileFacts, project: ProjectFacts | undefined, transition: Transition, twice: Twice | undefined): Race {
+export function raceOf(
+  file: FileFacts,
+  project: ProjectFacts | undefined,
+  transition: Transition,
+  twice: RepeatedEffect | undefined,
+): Race {
   const { update, row, field, test, value = '' } = transition;
   const code = codeAround(file, project);
   // Use the surrounding names only for status fields: a payment's `reminded_at` has nothing to do with paying.
   const around = hasWord(field, /^(?:status|state|processed|completed)$/)
     ? [value, functionClauseOf(file, update)?.def.name ?? '', ...wordsOf(row, test)]
     : [];
-  const isPayment = [field, ...around].some((name) => hasWord(name, payments)) && !hasWord(value, /^(?:failed|expired|cancell?ed)$/);
+  const isPayment =
+    [field, ...around].some((name) => hasWord(name, paymentStateWords)) && !hasWord(value, /^(?:failed|expired|cancell?ed)$/);
   // An id set after the side effect is usually the id of what that effect created, not an owner.
-  const setsOwner = value === '' && (field.endsWith('_id') || valuableIn(wordsIn(field)) === 'ownership');
+  const setsOwner = value === '' && (field.endsWith('_id') || valuableKindIn(wordsIn(field)) === 'ownership');
   const isClaim = !twice || (setsOwner && twice.at !== update && precedes(file, update, twice.at));
   const ofRow: Stake | undefined = isPayment ? { kind: 'payment' } : isClaim ? { kind: 'ownership' } : undefined;
   // Some entry points cannot race with themselves: a LiveView handles a double click sequentially, and a unique job exists once per row.
-  const meets = ({ function: fn }: Entry): boolean =>
+  const meets = ({ function: fn }: ProcessEntryPoint): boolean =>
     !isUniqueWorker(code, fn.module) && (twice?.stake !== undefined || !isPayment || !knownBehaviours.get(fn.behaviour ?? '')?.isProcess);
   return { write: update, field, stake: twice?.stake ?? (twice?.isRefused ? undefined : ofRow), meets };
 }
@@ -159,7 +170,7 @@ export function stakeOfInsert(
   { insert, schema, branch }: ConditionalInsert,
 ): Stake | undefined {
   const code = codeAround(file, project);
-  if (hasWord(lastPart(schema), payments) && !hasWord(lastPart(schema), /^(?:method|setting|account|config)s?$/))
+  if (hasWord(lastPart(schema), paymentStateWords) && !hasWord(lastPart(schema), /^(?:method|setting|account|config)s?$/))
     return { kind: 'payment' };
   const others = callSitesIn(file, branch).filter((site) => placeOf(site).range.start !== insert.callee.start);
   const wrappers = new Map(

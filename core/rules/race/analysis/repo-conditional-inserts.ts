@@ -1,20 +1,20 @@
 /** Ecto: rows that are inserted because none was found. */
 
-import { calleesOf, runnersOf } from '../../../analysis/calls/call-graph';
+import { calleesOf, enclosingRunnersOf } from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { queryOf } from '../../../analysis/stores/queries';
-import { type Callee, calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
+import { type Callee, calleeOf, lookUpDescription, perFunction } from '../../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { calledFunction, definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { optionsIn } from '../../../analysis/values/evaluation/evaluate';
 import { notFoundBranches } from '../../../analysis/values/not-found-branches';
 import { callsIn, collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, callsBelow, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
-import { functionsWhere, namesOf } from '../../../libraries/functions';
+import { bareFunctionNames, functionsWhere } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo, readsOneRow } from './commits';
 
-interface Search {
+interface RowLookup {
   readonly repo: string | undefined;
   readonly schema: string;
   /** The columns that the lookup filters by, if known. */
@@ -27,7 +27,7 @@ interface Search {
 }
 
 /** A row lookup, and an insert into the same schema that runs if no row is found. */
-export interface ConditionalInsert extends Search {
+export interface ConditionalInsert extends RowLookup {
   /** The lookup call: a repo call, or a project function that only wraps one. */
   readonly asked: Call;
   readonly insert: Call;
@@ -41,29 +41,32 @@ export interface ConditionalInsert extends Search {
   readonly isUpsert: boolean;
 }
 
-export const searchText = new RegExp(String.raw`epo\.(?:${namesOf(functionsWhere(({ oneRow }) => oneRow)).join('|')}|exists)\b(?!!)`);
-export const insertText = /epo\.insert\b/;
+export const repoLookupPattern = new RegExp(
+  String.raw`epo\.(?:${bareFunctionNames(functionsWhere(({ oneRow }) => oneRow)).join('|')}|exists)\b(?!!)`,
+);
+export const repoInsertPattern = /epo\.insert\b/;
 
 /** The kinds of parent node that test a call's result, or bind it for a later test. */
-const testing: ReadonlySet<Expr['kind'] | undefined> = new Set(['case', 'match', 'arrow', 'binary', 'if', 'unary', 'call']);
+const testingParentKinds: ReadonlySet<Expr['kind'] | undefined> = new Set(['case', 'match', 'arrow', 'binary', 'if', 'unary', 'call']);
 
 export function conditionalInserts(file: FileFacts, project: ProjectFacts | undefined): readonly ConditionalInsert[] {
   const code = codeAround(file, project);
   const mayReach = (call: Call, word: RegExp, hops: number) =>
     calledFunction(file, call) || project?.code.mayReach(`${call.module}.${call.name}`, word, hops);
-  const searchBy = (call: Call) => (mayReach(call, searchText, 0) ? described(file, code, calleeOf(call), accessesIn)?.search : undefined);
+  const searchBy = (call: Call) =>
+    mayReach(call, repoLookupPattern, 0) ? lookUpDescription(file, code, calleeOf(call), accessesIn)?.search : undefined;
   return collect(file.exprs, (answer): ConditionalInsert[] => {
     const asked = answer.kind === 'block' ? answer.body.at(-1) : answer;
-    if (asked?.kind !== 'call' || !testing.has(parentOf(file, answer)?.kind)) return [];
+    if (asked?.kind !== 'call' || !testingParentKinds.has(parentOf(file, answer)?.kind)) return [];
     const def = functionClauseOf(file, asked)?.def;
-    if (def?.module.name && project && !project.code.mayReachFrom(sourceOf(file), def.name, insertText, 2)) return [];
-    const search = isRepo(asked) ? searchOf(file, asked, code) : searchBy(asked);
+    if (def?.module.name && project && !project.code.mayReachFrom(sourceOf(file), def.name, repoInsertPattern, 2)) return [];
+    const search = isRepo(asked) ? rowLookupOf(file, asked, code) : searchBy(asked);
     if (!search) return [];
     for (const branch of notFoundBranches(file, { call: answer, absent: search.absent })) {
       for (const insert of callsBelow(branch)) {
         const made = isRepo(insert)
           ? insertOf(file, insert, code)
-          : mayReach(insert, insertText, 1) && insertBehind(code, file, calleeOf(insert), search.schema);
+          : mayReach(insert, repoInsertPattern, 1) && insertInHelper(code, file, calleeOf(insert), search.schema);
         if (made && made.schema === search.schema) return [{ asked, insert, branch, ...made, ...search }];
       }
     }
@@ -75,10 +78,12 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
  * Finds an insert into `schema` in a helper or its direct callees. Skips a helper that repeats the lookup first, since it is checked
  * separately.
  */
-function insertBehind(code: Code, file: FileFacts, helper: Callee, schema: string) {
+function insertInHelper(code: Code, file: FileFacts, helper: Callee, schema: string) {
   const steps = calleesOf(code, { calls: `${helper.module}.${helper.name}`, arity: helper.arity }).flatMap((fn) => fn.steps);
-  const inner = steps.filter((step) => step.under.length === 0 && code.mayReach(step.calls, insertText, 0));
-  const all = [helper, ...inner.flatMap((step) => calleesOf(code, step))].flatMap((fn) => described(file, code, fn, accessesIn) ?? []);
+  const inner = steps.filter((step) => step.under.length === 0 && code.mayReach(step.calls, repoInsertPattern, 0));
+  const all = [helper, ...inner.flatMap((step) => calleesOf(code, step))].flatMap(
+    (fn) => lookUpDescription(file, code, fn, accessesIn) ?? [],
+  );
   const first = all.flatMap(({ accesses }) => accesses).find((access) => access.schema === schema);
   return first && 'raises' in first ? first : undefined;
 }
@@ -88,12 +93,12 @@ const accessesIn = (file: FileFacts) =>
   perFunction(file, (def) => {
     const [only, other] = resultsOfFunction(def).map((e) => (e.kind === 'call' && e.name === 'preload' ? e.args[0] : e));
     const calls = def.clauses.flatMap((clause) => callsIn(file, clause).filter(isRepo));
-    const accesses = calls.flatMap((call) => insertOf(file, call) ?? searchOf(file, call) ?? []);
-    return { search: only?.kind === 'call' && !other && isRepo(only) ? searchOf(file, only) : undefined, accesses };
+    const accesses = calls.flatMap((call) => insertOf(file, call) ?? rowLookupOf(file, call) ?? []);
+    return { search: only?.kind === 'call' && !other && isRepo(only) ? rowLookupOf(file, only) : undefined, accesses };
   });
 
 /** Parses a repo call that looks up a single row. */
-function searchOf(file: FileFacts, call: Call, code?: Code): Search | undefined {
+function rowLookupOf(file: FileFacts, call: Call, code?: Code): RowLookup | undefined {
   const [queryable, by] = call.args;
   // Skip literal keys: such a row is created only once.
   const keys = pairsOf(by && definitionOf(file, by)).map(({ value }) => value);
@@ -110,7 +115,7 @@ function insertOf(file: FileFacts, call: Call, code?: Code) {
   const [row, options] = call.args;
   if (!row || !/^insert!?$/.test(call.name)) return undefined;
   const isUpsert = keywordPair(options, 'on_conflict') !== undefined || options?.kind === 'variable';
-  const raises = (call.name === 'insert!' || definitionOf(file, row).kind === 'map') && !runnersOf(file, call).includes('rescue');
+  const raises = (call.name === 'insert!' || definitionOf(file, row).kind === 'map') && !enclosingRunnersOf(file, call).includes('rescue');
   return { schema: queryOf(file, row, code).schema, isUpsert, raises };
 }
 

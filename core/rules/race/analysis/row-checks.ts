@@ -1,15 +1,15 @@
 /** Finds checks in Elixir code that guard a change to a numeric Ecto field, and the increments that rely on them. */
 
-import { calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
+import { calleeOf, lookUpDescription, perFunction } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, pathOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
-import { conditionsOf, statementsBefore, valuesIn } from '../../../analysis/values/control-dependence';
+import { conditionsOf, statementsBefore, testedValuesIn } from '../../../analysis/values/control-dependence';
 import {
   branchesAround,
   branchesOf,
   clausesOf,
+  dependenciesInFileOf,
   dependenciesOf,
-  ingredientsOf,
   inputsOf,
   reachedFrom,
   resultsOf,
@@ -33,16 +33,16 @@ import { isRepo } from './commits';
 /** Returns the conditions before a write that compare the field, directly or in a project function. */
 export function checksOf(code: Code, file: FileFacts, write: Call, field: string): readonly Expr[] {
   const exits = statementsBefore(file, write).flatMap((e) =>
-    e.kind === 'if' && branchesOf(e).some(leaves) ? e.condition : e.kind === 'match' && valuesIn(e.pattern)[0] ? e.value : [],
+    e.kind === 'if' && branchesOf(e).some(alwaysAborts) ? e.condition : e.kind === 'match' && testedValuesIn(e.pattern)[0] ? e.value : [],
   );
   const compares = (e: Expr): boolean =>
     fieldsComparedBy(file, e).includes(field) ||
-    (e.kind === 'call' && !isRepo(e) && described(file, code, calleeOf(e), comparedIn)?.includes(field) === true);
+    (e.kind === 'call' && !isRepo(e) && lookUpDescription(file, code, calleeOf(e), comparedFieldsIn)?.includes(field) === true);
   return [...conditionsOf(file, write).map(([test]) => test), ...exits].filter((test) => [...partsOf(file, test)].some(compares));
 }
 
 /** Whether every path through the code ends in `raise`, `throw`, `exit` or `rollback`. */
-export const leaves = (code: Expr): boolean =>
+export const alwaysAborts = (code: Expr): boolean =>
   resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));
 
 const partsOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => reachedFrom([e], (at) => [...inputsOf(file, at), ...children(at)]);
@@ -56,10 +56,10 @@ export function fieldOf(file: FileFacts, e: Expr): string | undefined {
 function fieldsComparedBy(file: FileFacts, e: Expr): readonly string[] {
   const isZeroTest = e.kind === 'binary' && /^[=!]==?$/.test(e.operator) && e.right.kind === 'integer';
   const isComparison = e.kind === 'binary' ? /^[<>]=?$/.test(e.operator) : /\.(?:compare|cmp|[gl]te?\?|negative\?)$/.test(calledName(e));
-  return isComparison || isZeroTest ? ingredientsOf(file, e).flatMap((part) => fieldOf(file, part) ?? []) : [];
+  return isComparison || isZeroTest ? dependenciesInFileOf(file, e).flatMap((part) => fieldOf(file, part) ?? []) : [];
 }
 
-const comparedIn = (file: FileFacts) =>
+const comparedFieldsIn = (file: FileFacts) =>
   perFunction(file, ({ clauses }) => [
     ...new Set(clauses.flatMap((clause) => exprsIn(file, clause).flatMap((e) => fieldsComparedBy(file, e)))),
   ]);
@@ -106,7 +106,7 @@ export function guardOf(file: FileFacts, write: Call, test: Expr, field: string)
   if (!other || within?.kind !== 'clause') return undefined;
   // The fallback clause must match everything this one does, and the pattern variables it uses must be bound here too.
   const textsIn = (all: readonly Expr[]) => all.map(({ range }) => textOf(file, range));
-  const asked = (clause: Clause) => (branch?.kind === 'cond' ? [] : textsIn(clause.patterns.flatMap(valuesIn)));
+  const asked = (clause: Clause) => (branch?.kind === 'cond' ? [] : textsIn(clause.patterns.flatMap(testedValuesIn)));
   const isFallback = other === tested || (branch?.kind === 'cond' ? isAtom(other.patterns[0], 'true') : !other.guard);
   const known = textsIn(within.patterns.flatMap((pattern) => [...descendants(pattern)]));
   const isOwn = (e: Expr) => other.patterns.some(({ range }) => usesVariableBoundIn(file, e, range));
@@ -127,11 +127,11 @@ export function conjunctsOf(e: Expr, holds: boolean): readonly (readonly [Expr, 
   return isSplit ? [e.left, e.right].flatMap((part) => conjunctsOf(part, holds)) : [[e, holds]];
 }
 
-export const negated: Readonly<Record<string, string>> = { '<': '>=', '<=': '>', '>': '<=', '>=': '<', '==': '!=', '!=': '==' };
-export const mirrored: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': '<', '>=': '<=', '==': '==', '!=': '!=' };
+export const negatedOperators: Readonly<Record<string, string>> = { '<': '>=', '<=': '>', '>': '<=', '>=': '<', '==': '!=', '!=': '==' };
+export const mirroredOperators: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': '<', '>=': '<=', '==': '==', '!=': '!=' };
 
 /** Maps a test on the result of `Decimal.compare/2`, or the name of a `Decimal` predicate, to the equivalent operator. */
-const ofDecimal: Readonly<Record<string, string>> = {
+const operatorByDecimalTest: Readonly<Record<string, string>> = {
   ...{ '== :lt': '<', '!= :lt': '>=', '== :gt': '>', '!= :gt': '<=', 'in :eq :gt': '>=', 'in :eq :lt': '<=' },
   ...{ 'lt?': '<', 'lte?': '<=', 'gt?': '>', 'gte?': '>=' },
 };
@@ -139,13 +139,15 @@ const ofDecimal: Readonly<Record<string, string>> = {
 function boundOf(file: FileFacts, e: Expr, holds: boolean, field: string): Bound | undefined {
   const call = e.kind === 'binary' ? e.left : e;
   const isDecimal = call.kind === 'call' && /^(?:compare|cmp)$|\?$/.test(call.name);
-  const outcomes = isDecimal && e.kind === 'binary' ? valuesIn(e.right).map(({ range }) => textOf(file, range)) : [];
+  const outcomes = isDecimal && e.kind === 'binary' ? testedValuesIn(e.right).map(({ range }) => textOf(file, range)) : [];
   const written = e.kind === 'binary' ? [e.operator, ...outcomes.sort()].join(' ') : '';
-  const given = isDecimal ? ofDecimal[written || call.name] : written;
+  const given = isDecimal ? operatorByDecimalTest[written || call.name] : written;
   const [left, right] = children(isDecimal ? call : e);
-  const operator = negated[holds ? (negated[given ?? ''] ?? '') : (given ?? '')];
+  const operator = negatedOperators[holds ? (negatedOperators[given ?? ''] ?? '') : (given ?? '')];
   if (!operator || !left || !right) return undefined;
-  return readsField(file, left, field) ? { left, operator, right } : { left: right, operator: mirrored[operator] as string, right: left };
+  return readsField(file, left, field)
+    ? { left, operator, right }
+    : { left: right, operator: mirroredOperators[operator] as string, right: left };
 }
 
 /** An `update_all` with `inc:` that is guarded by a check in Elixir, but not by the same check in its query. */
@@ -159,7 +161,7 @@ export interface UnguardedIncrement {
 export const unguardedIncrements = (code: Code, file: FileFacts): readonly UnguardedIncrement[] =>
   collect(file.text.includes('inc:') ? file.exprs : [], (update) => {
     if (update.kind !== 'call' || update.name !== 'update_all' || !(isRepo(update) || update.module === 'Ecto.Multi')) return [];
-    const made = update.args.slice(isRepo(update) ? 0 : 2).flatMap((arg) => ingredientsOf(file, arg, isPin));
+    const made = update.args.slice(isRepo(update) ? 0 : 2).flatMap((arg) => dependenciesInFileOf(file, arg, isPin));
     const pinned = new Set(made.filter(isPin).flatMap((pin) => rootsOf(file, pin)));
     const found = made
       .flatMap((e) => pairsOf(valueOfPair(e, 'inc')))
@@ -170,7 +172,7 @@ export const unguardedIncrements = (code: Code, file: FileFacts): readonly Ungua
             (e.kind === 'binary' && children(e).some((side) => isColumn(file, side, field))) ||
             (e.kind === 'string' && stringValue(e)?.includes('?')),
         );
-        const takes = ingredientsOf(file, value).some(
+        const takes = dependenciesInFileOf(file, value).some(
           (e) =>
             (e.kind === 'unary' && e.operator === '-') ||
             (e.kind === 'integer' && e.value < 0) ||

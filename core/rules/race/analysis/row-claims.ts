@@ -3,7 +3,7 @@
 import { queryClausesOf } from '../../../analysis/stores/queries';
 import { boundTo, parameterOf } from '../../../analysis/values/bindings';
 import { clausesCalledBy, reachedFrom, resultsOf, sameValue } from '../../../analysis/values/data-flow';
-import { type FileFacts, stepsUpFrom } from '../../../elixir/facts';
+import { ancestorPairsOf, type FileFacts } from '../../../elixir/facts';
 import {
   atomOrTagOf,
   bothOrders,
@@ -15,13 +15,13 @@ import {
   onlyClauseOf,
   tupleItems,
 } from '../../../elixir/ir';
-import { step } from '../../../elixir/step-budget';
+import { countSteps } from '../../../elixir/step-budget';
 import { isRepo } from './commits';
-import { conjunctsOf, leaves } from './row-checks';
-import { isEndedBy, type Transition } from './row-transitions';
-import { textOf } from './row-updates';
+import { alwaysAborts, conjunctsOf } from './row-checks';
+import { isFalsifiedBy, type Transition } from './row-transitions';
+import { literalTextOf } from './row-updates';
 
-interface Search extends Pick<Transition, 'field' | 'value'> {
+interface ClaimSearch extends Pick<Transition, 'field' | 'value'> {
   readonly file: FileFacts;
   readonly isRow: (e: Expr) => boolean;
   /** The remaining depth for following calls to functions in this file. */
@@ -34,13 +34,13 @@ export const claimBefore = (file: FileFacts, { row, field, value }: Transition, 
     ? followsClaim({ file, field, value, isRow: (other) => sameValue(file, other, row), hops: 2 }, e)
     : undefined;
 
-function followsClaim(search: Search, e: Expr, within?: Expr): Expr | undefined {
-  for (const [above, below] of stepsUpFrom(search.file, e)) {
+function followsClaim(search: ClaimSearch, e: Expr, within?: Expr): Expr | undefined {
+  for (const [above, below] of ancestorPairsOf(search.file, e)) {
     if (below === within) break;
     if (above.kind === 'case' && below.kind === 'clause' && matchesClaim(search, below.patterns[0], above.subject)) return above.subject;
     const sequence = above.kind === 'block' ? above.body : above.kind === 'with' ? [...above.steps, above.body] : [];
     const earlier = sequence.slice(0, Math.max(0, sequence.indexOf(below)));
-    step(earlier.length);
+    countSteps(earlier.length);
     const claim = earlier.find(
       (each) => (each.kind === 'match' || each.kind === 'arrow') && matchesClaim(search, each.pattern, each.value),
     );
@@ -54,15 +54,15 @@ function followsClaim(search: Search, e: Expr, within?: Expr): Expr | undefined 
 /**
  * Whether the match requires a successful claim: `{1, _}` against the update's result, or `:ok` against code that fails without the claim.
  */
-function matchesClaim(search: Search, pattern: Expr | undefined, value: Expr): boolean {
+function matchesClaim(search: ClaimSearch, pattern: Expr | undefined, value: Expr): boolean {
   if (isOneRow(pattern)) return needsClaim(search, value, true);
   return atomOrTagOf(pattern) === 'ok' && needsClaim(search, value);
 }
 
 /** Whether the code succeeds only after a claim. With `isCount`, whether it returns the claim's own result. */
-function needsClaim(search: Search, code: Expr, isCount = false): boolean {
+function needsClaim(search: ClaimSearch, code: Expr, isCount = false): boolean {
   const { file, hops, isRow } = search;
-  const successes = resultsOf(code).filter((e) => atomOrTagOf(e) !== 'error' && !leaves(e));
+  const successes = resultsOf(code).filter((e) => atomOrTagOf(e) !== 'error' && !alwaysAborts(e));
   const isAfterClaim = (result: Expr): boolean => {
     if (!isCount && followsClaim(search, result, code)) return true;
     const e = boundTo(file, result) ?? result;
@@ -84,10 +84,10 @@ const maySucceedEarly = (e: Expr): boolean =>
 
 const isAnyOk = (pattern: Expr): boolean => atomOrTagOf(pattern) === 'ok' && tupleItems(pattern, 2)[1]?.kind === 'variable';
 
-const isOneRow = (pattern: Expr | undefined): boolean => tupleItems(pattern, 2).map(textOf)[0] === '1';
+const isOneRow = (pattern: Expr | undefined): boolean => tupleItems(pattern, 2).map(literalTextOf)[0] === '1';
 
 /** Whether an `Ecto.Multi` has a step that fails without a claim. */
-function hasClaim(search: Search, multi: Expr | undefined): boolean {
+function hasClaim(search: ClaimSearch, multi: Expr | undefined): boolean {
   return pipelineOf(search.file, multi).some((call) => {
     const body = calledName(call) === 'Ecto.Multi.run' ? onlyClauseOf(call.args[2])?.body : undefined;
     return body !== undefined && needsClaim(search, body);
@@ -98,7 +98,7 @@ function hasClaim(search: Search, multi: Expr | undefined): boolean {
  * Whether the call is an `update_all` that selects the row by id, under a condition that is false after this update and after the later
  * one.
  */
-function isClaim({ file, field, value: last, isRow }: Search, { name, args: [query, updates] }: Call): boolean {
+function isClaim({ file, field, value: last, isRow }: ClaimSearch, { name, args: [query, updates] }: Call): boolean {
   const set = name === 'update_all' ? keywordValue(keywordValue(updates, 'set'), field) : undefined;
   if (!set) return false;
   const parts = pipelineOf(file, query).flatMap(queryClausesOf);
@@ -110,7 +110,9 @@ function isClaim({ file, field, value: last, isRow }: Search, { name, args: [que
   };
   return (
     conditions.some(([e, holds]) => holds && e.kind === 'binary' && e.operator === '==' && bothOrders(e).some(isOwnId)) &&
-    [textOf(set), last].every((state) => parts.some(({ kind, value }) => kind === 'where' && isEndedBy(file, value, field, state)))
+    [literalTextOf(set), last].every((state) =>
+      parts.some(({ kind, value }) => kind === 'where' && isFalsifiedBy(file, value, field, state)),
+    )
   );
 }
 

@@ -4,26 +4,26 @@ import { callersOfFunction } from '../../../analysis/calls/call-graph';
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
-import { capturesOf, ingredientsOf, inputsOf } from '../../../analysis/values/data-flow';
+import { capturesOf, dependenciesInFileOf, inputsOf } from '../../../analysis/values/data-flow';
 import { parameterAt, parametersAt } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
-import { accessPathOf, below, each, type Selectors, unnamed } from '../../../analysis/values/flow/parts';
+import { accessPathOf, everythingButFields, type Selectors, stripPathPrefix, withPath } from '../../../analysis/values/flow/parts';
 import { callsTo, type FileFacts, type FunctionDef, fullNameOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Capture, calledName, callsBelow, type Expr, isAtom, keywordValue, pairsOf, valueOfPair } from '../../../elixir/ir';
 import { isRepo } from './commits';
 import { checksOf, readsField } from './row-checks';
 
-export type Located = readonly [e: Expr, file: FileFacts];
+export type ExprInFile = readonly [e: Expr, file: FileFacts];
 
 /** Whether code sets a field of the struct in memory, which a reload would overwrite. A reload keeps the fields in `kept`. */
-export const isChangedInMemory = (code: Code, rows: readonly Located[], kept: readonly string[] = []): boolean =>
+export const isChangedInMemory = (code: Code, rows: readonly ExprInFile[], kept: readonly string[] = []): boolean =>
   isSetInMemory(code, rows, (field) => !kept.includes(field));
 
-export const isSetInMemory = (code: Code, rows: readonly Located[], isWanted: (field: string) => boolean): boolean =>
+export const isSetInMemory = (code: Code, rows: readonly ExprInFile[], isWanted: (field: string) => boolean): boolean =>
   mayBeInHistory(code, rows, ([e]) => fieldsSetBy(e).some((field) => field === undefined || isWanted(field)));
 
 /** Whether a caller tests the field before it passes the row on. A lock in the callee leaves that check stale. */
-export function isCheckedByCaller(code: Code, row: Located, field: string): boolean {
+export function isCheckedByCaller(code: Code, row: ExprInFile, field: string): boolean {
   return mayBeInHistory(code, [row], ([e, file]) => {
     const call = parentOf(file, e);
     if (call?.kind !== 'call') return false;
@@ -35,26 +35,28 @@ export function isCheckedByCaller(code: Code, row: Located, field: string): bool
 }
 
 /** The arguments that the project passes for a parameter. For a capture, as in `Enum.map(rows, &pay/1)`, it is the collection. */
-export function argumentsOf(code: Code, home: FileFacts, def: FunctionDef, index: number): readonly Located[] {
+export function argumentsOf(code: Code, home: FileFacts, def: FunctionDef, index: number): readonly ExprInFile[] {
   const pattern = def.clauses[0]?.clause.patterns[index];
   return referencesTo(code, home, def).flatMap(([e, file]) => {
     const call = e.kind === 'call' ? e : index === 0 ? parentOf(file, e) : undefined;
     const isPassed = (at: number) => (e.kind === 'call' ? parametersAt(def, at, e.args.length)[0] === pattern : at === 0);
-    return call?.kind === 'call' ? call.args.filter((_, at) => isPassed(at)).map((arg): Located => [arg, file]) : [];
+    return call?.kind === 'call' ? call.args.filter((_, at) => isPassed(at)).map((arg): ExprInFile => [arg, file]) : [];
   });
 }
 
 /** The calls and captures of a function in production code, also through an import. */
-export function referencesTo(code: Code, home: FileFacts, def: FunctionDef): readonly Located[] {
+export function referencesTo(code: Code, home: FileFacts, def: FunctionDef): readonly ExprInFile[] {
   const name = fullNameOf(def);
   const callers = code.functionsNamed(name).flatMap((fn) => callersOfFunction(code, fn).map((site) => site.function.path));
   const files = [...new Set([home.path, ...callers])].flatMap((path) => (path === home.path ? home : (code.factsAt(path) ?? [])));
   return files.flatMap((file) =>
-    [...callsTo(file, [name, `?.${def.name}`]), ...capturesOf(file, def)].filter((e) => takes(def, e)).map((e): Located => [e, file]),
+    [...callsTo(file, [name, `?.${def.name}`]), ...capturesOf(file, def)]
+      .filter((e) => acceptsArityOf(def, e))
+      .map((e): ExprInFile => [e, file]),
   );
 }
 
-function takes(def: FunctionDef, e: Call | Capture): boolean {
+function acceptsArityOf(def: FunctionDef, e: Call | Capture): boolean {
   const arity = e.kind === 'call' ? e.args.length : e.arity;
   return def.minArity <= arity && arity <= def.arity;
 }
@@ -63,11 +65,11 @@ function takes(def: FunctionDef, e: Call | Capture): boolean {
  * Whether `matches` holds for one of the rows, an argument that passes it, or an expression that modifies it. Also true if the trace is
  * incomplete.
  */
-function mayBeInHistory(code: Code, rows: readonly Located[], matches: (step: Located) => boolean): boolean {
-  const keyOf = ([e, file]: Located): string => `${file.path} ${e.id}`;
+function mayBeInHistory(code: Code, rows: readonly ExprInFile[], matches: (step: ExprInFile) => boolean): boolean {
+  const keyOf = ([e, file]: ExprInFile): string => `${file.path} ${e.id}`;
   const reached = new Map(rows.map((row) => [keyOf(row), row]));
   for (const [e, file] of reached.values()) {
-    const { sources, isPartial } = changes.into(file, baseOf(e) ?? e, code, [unnamed]);
+    const { sources, isPartial } = rowModificationFlow.into(file, baseOf(e) ?? e, code, [everythingButFields]);
     if (isPartial) return true;
     for (const { found, at } of sources) {
       const home = at.path === file.path ? file : code.factsAt(at.path);
@@ -89,26 +91,28 @@ const isInMap = (path: Selectors): boolean => path.some((selector) => selector.s
  * Once the trace passes through a map field it drops the wildcard, and struct literals no longer count: a form keeps a new struct under the
  * same key as the stored row, but never updates it.
  */
-const changes = defineFlow('row changes', {
+const rowModificationFlow = defineFlow('row changes', {
   frames: 8,
   from(file, e, path) {
-    const [way, parameter, isDirect] = [accessOf(e)?.[1], parameterAt(file, e), path.at(-1) === unnamed];
-    if (isInMap(path)) return way && below(path, way)?.length ? e.id : undefined;
+    const [way, parameter, isDirect] = [accessOf(e)?.[1], parameterAt(file, e), path.at(-1) === everythingButFields];
+    if (isInMap(path)) return way && stripPathPrefix(path, way)?.length ? e.id : undefined;
     if (parameter) return isDirect && parameter.owner.def.callback === undefined && e.id;
     return (isDirect || e.kind !== 'map' || e.base) && fieldsSetBy(e).length > 0 && e.id;
   },
   through(file, e, path) {
-    if (isInMap(path) && path.at(-1) === unnamed) return [[e, path.slice(0, -1)]];
-    if (e.kind === 'call' && e.name === 'preload') return each([e.args[0]], path);
+    if (isInMap(path) && path.at(-1) === everythingButFields) return [[e, path.slice(0, -1)]];
+    if (e.kind === 'call' && e.name === 'preload') return withPath([e.args[0]], path);
     if (e.kind !== 'call' || !isRepo(e) || !/^(?:get|one|all)/.test(e.name)) return undefined;
     // A query's `select` can fill a field with something other than its column's value.
-    const query = ingredientsOf(file, e.args[0] ?? e, (at) => at.kind === 'unary');
-    return query.filter((at) => (at.kind === 'map' ? at.base : mergedBy(at))).map((at) => [at, path]);
+    const query = dependenciesInFileOf(file, e.args[0] ?? e, (at) => at.kind === 'unary');
+    return query.filter((at) => (at.kind === 'map' ? at.base : selectMergeOf(at))).map((at) => [at, path]);
   },
   besides(file, e, path) {
-    if (path[0] === '.assigns' && path[1]) return each(assignedIn(file, path[1].slice(1)), path.slice(2));
+    if (path[0] === '.assigns' && path[1]) return withPath(assignedIn(file, path[1].slice(1)), path.slice(2));
     const mayHoldRow = e.kind === 'fn' || e.kind === 'apply' || /^(?:Enum|Stream|List)\./.test(calledName(e));
-    return mayHoldRow && !isInMap(path) ? inputsOf(file, e).flatMap((input) => each(returnedBy(file, input), [unnamed])) : [];
+    return mayHoldRow && !isInMap(path)
+      ? inputsOf(file, e).flatMap((input) => withPath(returnedBy(file, input), [everythingButFields]))
+      : [];
   },
 });
 
@@ -128,13 +132,13 @@ const assignedIn = (file: FileFacts, key: string): readonly Expr[] =>
 
 const accessOf = (e: Expr) => (e.kind === 'call' && /^Kernel\.(?:put|update)_in$/.test(calledName(e)) ? accessPathOf(e) : undefined);
 
-const mergedBy = (e: Expr) => (e.kind === 'call' && e.name === 'select_merge' ? e.args.at(-1) : valueOfPair(e, 'select_merge'));
+const selectMergeOf = (e: Expr) => (e.kind === 'call' && e.name === 'select_merge' ? e.args.at(-1) : valueOfPair(e, 'select_merge'));
 
 /** Returns the fields that `e` sets. An undefined entry means that any field may be set. */
 function fieldsSetBy(e: Expr): readonly (string | undefined)[] {
   const nameOf = (key: Expr | undefined) => (key?.kind === 'atom' ? key.value : undefined);
   if (e.kind === 'map' && !e.base) return e.struct ? [undefined] : [];
-  if (e.kind === 'map' || mergedBy(e)) return pairsOf(mergedBy(e) ?? e).map(({ key }) => nameOf(key));
+  if (e.kind === 'map' || selectMergeOf(e)) return pairsOf(selectMergeOf(e) ?? e).map(({ key }) => nameOf(key));
   if (e.kind !== 'call') return [];
   const [name, [, second]] = [calledName(e), e.args];
   if (/^Map\.(?:put|replace|replace_lazy|update|get_and_update)!?$/.test(name)) return [nameOf(second)];

@@ -3,17 +3,17 @@
  * update.
  */
 
-import { does } from '../../../analysis/calls/call-graph';
+import { leadsToEffect } from '../../../analysis/calls/call-graph';
 import { isRunByMany } from '../../../analysis/processes/entry-points';
 import { defineFlow } from '../../../analysis/solver/flow';
-import { rowsRead } from '../../../analysis/stores/local-caches';
+import { rowReadEffects } from '../../../analysis/stores/local-caches';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
-import { plain } from '../../../analysis/summaries/summary';
+import { utilityModules } from '../../../analysis/summaries/summary';
 import { bindingOf, parameterOf } from '../../../analysis/values/bindings';
 import { calledFunction, definitionOf, dependenciesOf, resultsOf, resultsOfFunction, sameValue } from '../../../analysis/values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
-import { each, type Part } from '../../../analysis/values/flow/parts';
+import { type Part, withPath } from '../../../analysis/values/flow/parts';
 import { comesOnlyFrom, originsOf } from '../../../analysis/values/origins';
 import { callsIn, collect, type FileFacts, type FunctionDef, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
@@ -45,13 +45,13 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
   return collect(file.exprs, (update): readonly FieldUpdate[] => {
     if (update.kind !== 'call') return [];
     const isHanded = !changesetOf(update);
-    if (isHanded && !handsSum(file, update)) return [];
+    if (isHanded && !passesSpendableSum(file, update)) return [];
     return updatesBy(file, update, project, 3).flatMap(({ row, changes }) =>
       changes.flatMap(({ sum, addsToRow, value }) => {
         if (!row || !sum || !addsToRow || (isHanded && (!value || !isRunByMany(code, file, update)))) return [];
         const source = readOf(code, file, row);
         const read = source && functionClauseOf(file, source) === functionClauseOf(file, update) ? source : undefined;
-        return source || isHanded || isHandedIn(file, row) || isAssociation(file, row) ? { update, row, ...sum, value, read } : [];
+        return source || isHanded || isPassedIn(file, row) || isAssociation(file, row) ? { update, row, ...sum, value, read } : [];
       }),
     );
   });
@@ -61,18 +61,18 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
  * Whether the call passes a sum on a spendable field, as in `Accounts.update(user, %{balance: user.balance - price})`. `+ 1` is excluded as
  * a mere counter.
  */
-const handsSum = (file: FileFacts, { args: [, given] }: Call): boolean =>
-  (given ? [given, ...entriesOf(file, resolve(file, given)).map(({ value }) => value)] : []).some((written) => {
-    const e = resolve(file, written);
+const passesSpendableSum = (file: FileFacts, { args: [, given] }: Call): boolean =>
+  (given ? [given, ...entriesOf(file, resolveUpToLoad(file, given)).map(({ value }) => value)] : []).some((written) => {
+    const e = resolveUpToLoad(file, written);
     const isCount = e.kind === 'binary' && e.operator === '+' && e.right.kind === 'integer' && e.right.value === 1;
-    return !isCount && addendsOf(file, e).some(({ field }) => isWorth({ field, isMoney: false }));
+    return !isCount && addendsOf(file, e).some(({ field }) => isSpendable({ field, isMoney: false }));
   });
 
 /** The call that reads a row: of a repository, a step of an `Ecto.Multi`, or `Accounts.get_user!(id)`. */
 export function readOf(code: Code, file: FileFacts, row: Expr): Call | undefined {
   const reads = (call: Call): boolean => {
     if (isRepo(call)) return readsOneRow(call) || /^(?:fetch|reload)/.test(call.name);
-    return calledName(call) === 'Ecto.Multi.one' || does(code, { calls: calledName(call) }, rowsRead, 1);
+    return calledName(call) === 'Ecto.Multi.one' || leadsToEffect(code, { calls: calledName(call) }, rowReadEffects, 1);
   };
   const from: Flow<Call>['from'] = (_, e, [part = '']) => e.kind === 'call' && !/^(?:item$|\.)/.test(part) && reads(e) && e;
   return traceBack(file, { from }, [[row, []]]).sources[0]?.found;
@@ -86,11 +86,11 @@ export const readsOf = (file: FileFacts, row: Expr): readonly Expr[] =>
   [...dependenciesOf(file, row)].filter((e) => e.kind === 'call' || bindingOf(file, e)?.source.from === 'argument');
 
 /** Whether the row comes from a parameter or field. It is assumed to be a loaded row, since code would not add to one it had just built. */
-const isHandedIn = (file: FileFacts, row: Expr): boolean => comesOnlyFrom(file, row, 'parameter', 'field');
+const isPassedIn = (file: FileFacts, row: Expr): boolean => comesOnlyFrom(file, row, 'parameter', 'field');
 
 /** Whether the row is an association such as `drop.prize`, loaded with its parent. Excludes fields of an `Ecto.Multi` result. */
 const isAssociation = (file: FileFacts, row: Expr): boolean =>
-  resolve(file, row).kind === 'field' &&
+  resolveUpToLoad(file, row).kind === 'field' &&
   originsOf(file, row).some(
     (origin) => origin.kind === 'call' && origin.path.at(-1)?.step === 'key' && !/^(?:insert|create|transact|new)/.test(origin.at.name),
   );
@@ -101,12 +101,13 @@ export function additionBy(file: FileFacts, call: Call, row: Expr | undefined, p
   return updates.flatMap(({ changes }) => changes).find(({ sum }) => sum)?.sum;
 }
 
-export const spendable = ['balance', 'credit', 'credits', 'money', 'stock', 'wallet', 'tokens'];
+export const spendableWords = ['balance', 'credit', 'credits', 'money', 'stock', 'wallet', 'tokens'];
 
 /** Whether the field holds something spendable, such as money, credits or stock. */
-export const isWorth = ({ field, isMoney }: Addition): boolean => isMoney || field.split('_').some((word) => spendable.includes(word));
+export const isSpendable = ({ field, isMoney }: Addition): boolean =>
+  isMoney || field.split('_').some((word) => spendableWords.includes(word));
 
-export const updateText = /(?:epo|Multi)\.update\b/;
+export const repoUpdatePattern = /(?:epo|Multi)\.update\b/;
 
 /**
  * Returns the single-row updates that a call performs, directly or through project functions. `row` and `value` are expressions in the
@@ -140,35 +141,37 @@ export function updatesBy(file: FileFacts, call: Call, project: ProjectFacts | u
 const updateFlow = defineFlow('row updates', {
   crosses: ['result', 'caller'],
   frames: 6,
-  enters: (code, name, [part, , hops]) => part !== 'updates' || code.mayReach(name, updateText, Number(hops) - 1),
+  enters: (code, name, [part, , hops]) => part !== 'updates' || code.mayReach(name, repoUpdatePattern, Number(hops) - 1),
   from(file, e, [part, route, field = ''], isEntered) {
-    const isEnd = isParameter(file, e) ? !isEntered : resolve(file, e) === e && !leadsOn(e, part);
+    const isEnd = isParameter(file, e) ? !isEntered : resolveUpToLoad(file, e) === e && !shouldTraceFurther(e, part);
     if (!isEnd && part !== 'written') return undefined;
     const old = addendsOf(file, e).find((addend) => addend.field === field);
-    return { part, route, field, isEntered, text: textOf(e), sum: old && { field, isMoney: old.isMoney } };
+    return { part, route, field, isEntered, text: literalTextOf(e), sum: old && { field, isMoney: old.isMoney } };
   },
   keyOf: ({ part, route, field }) => `${part} ${route} ${field}`,
   through(file, e, path) {
     const [part, route = '', field = ''] = path;
     if (isParameter(file, e)) return undefined;
-    if (resolve(file, e) !== e) return [[resolve(file, e), path]];
+    if (resolveUpToLoad(file, e) !== e) return [[resolveUpToLoad(file, e), path]];
     if (part === 'fields') return entriesOf(file, e).flatMap(({ key, value }) => changeOf(route, key, value));
-    if (part === 'sum') return addendsOf(file, e).flatMap((old) => (old.field === field ? each([old.row], ['old', route, field]) : []));
+    if (part === 'sum') return addendsOf(file, e).flatMap((old) => (old.field === field ? withPath([old.row], ['old', route, field]) : []));
     if (e.kind !== 'call' || mayBeHelper(e)) return undefined;
-    if (part !== 'updates') return each([e.args[0]], path);
-    const changeset = resolve(file, changesetOf(e) ?? e);
+    if (part !== 'updates') return withPath([e.args[0]], path);
+    const changeset = resolveUpToLoad(file, changesetOf(e) ?? e);
     return [[(isMulti(e) && returnedBy(file, changeset)[0]) || changeset, ['changeset', route]]];
   },
   besides(file, e, [part, route = '']) {
     if (e.kind !== 'call' || (part !== 'changeset' && part !== 'guess')) return [];
     const [base, fields, value] = e.args;
-    const changes = fields && /^(?:put|force)_change$/.test(e.name) ? changeOf(route, fields, value) : each([fields], ['fields', route]);
-    return mayBeHelper(e) && !calledFunction(file, e) ? [...changes, ...each([base], ['guess', route])] : changes;
+    const changes =
+      fields && /^(?:put|force)_change$/.test(e.name) ? changeOf(route, fields, value) : withPath([fields], ['fields', route]);
+    return mayBeHelper(e) && !calledFunction(file, e) ? [...changes, ...withPath([base], ['guess', route])] : changes;
   },
   inside(file, def, path) {
     const [[part, route], hops] = [path, Number(path[2]) - 1];
     // A change that only some branches make is left out.
-    if (part !== 'updates') return each(resultsOfFunction(def)[1] ? [def.clauses[0]?.clause.patterns[0]] : resultsOfFunction(def), path);
+    if (part !== 'updates')
+      return withPath(resultsOfFunction(def)[1] ? [def.clauses[0]?.clause.patterns[0]] : resultsOfFunction(def), path);
     const calls = followedCallsIn(def, file).filter((call) => mayUpdate(call, hops));
     return calls.map((call, at) => [call, [part, `${route}/${at}`, `${hops}`]]);
   },
@@ -182,11 +185,11 @@ const followedCallsIn = onceFor(({ clauses }: FunctionDef, file: FileFacts) => {
 
 const isParameter = (file: FileFacts, e: Expr): boolean => (parameterOf(file, e) ?? parameterAt(file, e)) !== undefined;
 
-const leadsOn = (e: Expr, part: string | undefined): boolean =>
+const shouldTraceFurther = (e: Expr, part: string | undefined): boolean =>
   part === 'changeset' || part === 'guess' ? e.kind === 'call' && e.args.length > 0 && !findsRow(e) : part !== 'value' && part !== 'old';
 
 const mayBeHelper = (call: Call): boolean =>
-  call.args.length > 0 && !plain.has(call.module ?? 'Kernel') && !ectoFunctions.test(calledName(call)) && !libraryFunctionOf(call);
+  call.args.length > 0 && !utilityModules.has(call.module ?? 'Kernel') && !ectoFunctions.test(calledName(call)) && !libraryFunctionOf(call);
 
 const mayUpdate = (call: Call, hops: number): boolean => changesetOf(call) !== undefined || (hops > 0 && mayBeHelper(call));
 
@@ -195,18 +198,19 @@ function changesetOf(call: Call): Expr | undefined {
 }
 
 /** Returns the pairs of a map or keyword list, across all branches of `e`. */
-const entriesOf = (file: FileFacts, e: Expr) => collect(resultsOf(e), (result) => pairsOf(result === e ? e : resolve(file, result)));
+const entriesOf = (file: FileFacts, e: Expr) =>
+  collect(resultsOf(e), (result) => pairsOf(result === e ? e : resolveUpToLoad(file, result)));
 
 function changeOf(route: string, key: Expr, value: Expr | undefined): readonly Part[] {
-  const field = textOf(key);
-  return field === undefined ? [] : ['written', 'value', 'sum'].flatMap((part) => each([value], [part, route, field]));
+  const field = literalTextOf(key);
+  return field === undefined ? [] : ['written', 'value', 'sum'].flatMap((part) => withPath([value], [part, route, field]));
 }
 
 /**
  * Returns the fields used in an arithmetic expression: `balance` for `account.balance + amount` or `Decimal.add(account.balance, amount)`.
  */
 function addendsOf(file: FileFacts, e: Expr): readonly (Addition & { readonly row: Expr | undefined })[] {
-  if (e.kind === 'call' && /^(?:max|min)$/.test(e.name)) return e.args.flatMap((arg) => addendsOf(file, resolve(file, arg)));
+  if (e.kind === 'call' && /^(?:max|min)$/.test(e.name)) return e.args.flatMap((arg) => addendsOf(file, resolveUpToLoad(file, arg)));
   const isMoney = e.kind === 'call' && /^(?:add|sub|subtract)!?$/.test(e.name);
   if (!isMoney && !(e.kind === 'binary' && /^[-+*/]$/.test(e.operator))) return [];
   return [...descendants(e)].flatMap((part) => {
@@ -219,11 +223,11 @@ function addendsOf(file: FileFacts, e: Expr): readonly (Addition & { readonly ro
 const findsRow = (call: Call): boolean => isRepo(call) || /^(?:get|fetch|find)/.test(call.name);
 
 /** Follows variables to their definitions, but stops at a variable bound to a call that loads a row. */
-export function resolve(file: FileFacts, e: Expr, hops = 12): Expr {
+export function resolveUpToLoad(file: FileFacts, e: Expr, hops = 12): Expr {
   const next = e.kind === 'call' || hops === 0 ? e : definitionOf(file, e, 1);
-  return next === e || (e.kind === 'variable' && next.kind === 'call' && findsRow(next)) ? e : resolve(file, next, hops - 1);
+  return next === e || (e.kind === 'variable' && next.kind === 'call' && findsRow(next)) ? e : resolveUpToLoad(file, next, hops - 1);
 }
 
 /** Returns the text of an atom, integer or string literal. `:pending` and `"pending"` are equal, as they are in the database. */
-export const textOf = (e: Expr): string | undefined =>
+export const literalTextOf = (e: Expr): string | undefined =>
   e.kind === 'atom' ? e.value : e.kind === 'integer' ? String(e.value) : stringValue(e);

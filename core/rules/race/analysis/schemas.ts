@@ -1,8 +1,8 @@
 /** Ecto schemas: their tables, primary keys and associations. */
 
-import type { Section } from '../../../analysis/stores/guards';
+import type { CriticalSection } from '../../../analysis/stores/guards';
 import { queryOf } from '../../../analysis/stores/queries';
-import { described, perModule } from '../../../analysis/summaries/descriptions';
+import { lookUpDescription, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { inputsOf, reachedFrom } from '../../../analysis/values/data-flow';
@@ -11,13 +11,13 @@ import { type Call, callsBelow, type Expr, isAtom, isVariable, keywordValue, str
 import { readOf } from './row-updates';
 
 /** Returns a test of whether a lock protects `row`: it is on that row, or on its parent's schema. Undefined if `row` has no known schema. */
-export function protectorsOf(code: Code, file: FileFacts, row: Expr): Section['isProtectedBy'] {
+export function lockProtectionTest(code: Code, file: FileFacts, row: Expr): CriticalSection['isProtectedBy'] {
   const { schema, isSeen } = queryOf(file, row, code);
   if (!schema || !isSeen) return undefined;
   const read = readOf(code, file, row);
   const own = read && functionClauseOf(file, read) === functionClauseOf(file, row) ? keysOf(read, file) : [];
   return (locked, lock) => {
-    if (locked !== schema) return described(file, code, schema, schemasDefinedIn)?.parents.includes(locked) === true;
+    if (locked !== schema) return lookUpDescription(file, code, schema, schemasDefinedIn)?.parents.includes(locked) === true;
     const other = lock ? keysOf(lock, file) : [];
     return !own[0] || !other[0] || own.some((a) => other.some((b) => a.startsWith(b) || b.startsWith(a)));
   };

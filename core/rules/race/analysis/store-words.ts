@@ -1,38 +1,38 @@
 /** Text prefilters for lost updates, so that most files that call some `put` or `update` need not be parsed. */
 
-import { nounOfRead, nounOfWrite, privateModules, writeVerbs } from '../../../analysis/stores/operations';
+import { nonStoreModules, nounOfRead, nounOfWrite, writeVerbs } from '../../../analysis/stores/operations';
 import { groupBy } from '../../../elixir/facts';
-import { overwriting } from './stores';
+import { overwritingFunctions } from './stores';
 
 /** Matches a write to a library's store, or one sent as a message, a remote call or a Redis command. */
 const writesKnownStore = new RegExp(
   [
     String.raw`[{,]\s*:(?:${writeVerbs})(?:_\w+)?!?,\s*[^:\s]|\{:(?:${writeVerbs}), :|Agent\.(?:update|cast)|"(?:H?SET|SETEX|h?set|setex)"|~w.(?:H?SET|h?set)`,
-    ...overwriting.map((name) => name.split('.').slice(-2).join('\\.')),
+    ...overwritingFunctions.map((name) => name.split('.').slice(-2).join('\\.')),
   ].join('|'),
 );
 
-const others = [...privateModules, 'Repo', 'Multi', 'Conn', 'Changeset'].filter((name) => /^\w+$/.test(name));
-const write = String.raw`(?:${writeVerbs})(?:_\w+)?!?\(`;
+const modulesWithoutStore = [...nonStoreModules, 'Repo', 'Multi', 'Conn', 'Changeset'].filter((name) => /^\w+$/.test(name));
+const writeCallSource = String.raw`(?:${writeVerbs})(?:_\w+)?!?\(`;
 
 /**
  * Matches `writesKnownStore`, a write call on a module that may be a store, the definition of a write function, or a local write call with
  * a sum.
  */
 export const writesStore = new RegExp(
-  String.raw`${writesKnownStore.source}|\.(?=${write})(?<!\b(?:${others.join('|')})\.)|\bdefp? ${write}| ${write}.{0,200} [-+] `,
+  String.raw`${writesKnownStore.source}|\.(?=${writeCallSource})(?<!\b(?:${modulesWithoutStore.join('|')})\.)|\bdefp? ${writeCallSource}| ${writeCallSource}.{0,200} [-+] `,
 );
 
 /** Matches calls and definitions. Captures the last module segment, if any, and the function name. */
-const calls = /(?:(\b\w+|\))\.|(?<![\w.]))([a-z_]\w*)!?\(/g;
+const callPattern = /(?:(\b\w+|\))\.|(?<![\w.]))([a-z_]\w*)!?\(/g;
 
 /** Whether the text writes to a known store, or calls both a write and a possibly matching read on the same module. */
 export function mayLoseUpdate(text: string): boolean {
   if (writesKnownStore.test(text)) return true;
   const hasSum = / [-+] |\.(?:[-+]|add|sub)/.test(text);
-  const found = [...text.matchAll(calls)].map(([, module = '', name = '']) => ({ module, name }));
+  const found = [...text.matchAll(callPattern)].map(([, module = '', name = '']) => ({ module, name }));
   return [...groupBy(found, ({ module }) => module)].some(([module, each]) => {
-    if (others.includes(module)) return false;
+    if (modulesWithoutStore.includes(module)) return false;
     const names = [...new Set(each.map(({ name }) => name))];
     const reads = names.filter((name) => nounOfWrite(name) === undefined);
     return names.some((name) => {

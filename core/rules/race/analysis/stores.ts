@@ -1,7 +1,7 @@
 /** Recognizes reads and writes of ETS tables, caches, Redis and other key-value stores. */
 
 import { stepsIn } from '../../../analysis/calls/call-graph';
-import { type Api, isSumOf, type LostUpdate } from '../../../analysis/stores/lost-updates';
+import { isSumOf, type LostUpdate, type StoreAccesses } from '../../../analysis/stores/lost-updates';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
 import { constantOf, evaluate } from '../../../analysis/values/evaluation/evaluate';
@@ -10,18 +10,20 @@ import { callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts
 import { atomOrTagOf, type Call, type Expr, stringValue, tupleItems } from '../../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf, libraryFunctions } from '../../../libraries/functions';
 
-export function etsApi(file: FileFacts): Api {
-  return callsTo(file, [':ets.lookup/2', ':ets.lookup_element', ':ets.insert/2', ':ets.update_element/3']).flatMap((call): Api => {
-    const [store, second, third] = call.args;
-    if (call.name !== 'insert') return [{ call, store, key: second, value: call.name === 'update_element' ? third : undefined }];
-    const row = second && definitionOf(file, second);
-    const [key, ...values] = tupleItems(row);
-    return values.map((value) => ({ call, store, key, value }));
-  });
+export function etsApi(file: FileFacts): StoreAccesses {
+  return callsTo(file, [':ets.lookup/2', ':ets.lookup_element', ':ets.insert/2', ':ets.update_element/3']).flatMap(
+    (call): StoreAccesses => {
+      const [store, second, third] = call.args;
+      if (call.name !== 'insert') return [{ call, store, key: second, value: call.name === 'update_element' ? third : undefined }];
+      const row = second && definitionOf(file, second);
+      const [key, ...values] = tupleItems(row);
+      return values.map((value) => ({ call, store, key, value }));
+    },
+  );
 }
 
 /** Returns the `:ets.new` call that creates the table, if it is in this file. */
-export const tableOf = (file: FileFacts, table: Expr): Call | undefined => tablesCreated(file).get(nameOf(file, table))?.[0];
+export const tableCreationOf = (file: FileFacts, table: Expr): Call | undefined => tablesCreated(file).get(nameOf(file, table))?.[0];
 
 const nameOf = (file: FileFacts, e: Expr): string | Expr => constantOf(file, e) ?? definitionOf(file, e);
 
@@ -35,7 +37,7 @@ export const hasTableOption = (file: FileFacts, { args: [, options] }: Call, nam
 
 /** False if the file creates the table as a bag, or with its key in another column. */
 export function isKeyedSet(file: FileFacts, table: Expr | undefined): boolean {
-  const known = table && tableOf(file, table);
+  const known = table && tableCreationOf(file, table);
   return !known || !['bag', 'duplicate_bag', 'keypos'].some((option) => hasTableOption(file, known, option));
 }
 
@@ -44,23 +46,23 @@ export function isKeyedSet(file: FileFacts, table: Expr | undefined): boolean {
  * be identified.
  */
 export function isWritableByMany(file: FileFacts, table: Expr): boolean | undefined {
-  const known = tableOf(file, table);
+  const known = tableCreationOf(file, table);
   if (known) return hasTableOption(file, known, 'public');
   return /^(?:atom|alias|attribute)$/.test(definitionOf(file, table).kind) || undefined;
 }
 
 /** Functions of libraries that overwrite the value of a key. */
-export const overwriting = functionsWhere(({ atomic }) => atomic);
+export const overwritingFunctions = functionsWhere(({ atomic }) => atomic);
 
-const keyed = functionsWhere(({ does, key, atomic }) => atomic || (does.startsWith('reads') && key !== undefined));
+const keyedStoreFunctions = functionsWhere(({ does, key, atomic }) => atomic || (does.startsWith('reads') && key !== undefined));
 
 /** Returns the file's accesses to library and OTP key-value stores other than ETS and Mnesia, grouped by library. */
-export const libraryStores = (file: FileFacts): readonly Api[] => [
-  ...[...groupBy(callsTo(file, keyed), ({ module }) => module).values()].map((calls) => calls.flatMap(accessBy)),
+export const libraryStores = (file: FileFacts): readonly StoreAccesses[] => [
+  ...[...groupBy(callsTo(file, keyedStoreFunctions), ({ module }) => module).values()].map((calls) => calls.flatMap(accessBy)),
   [...file.calls].flatMap(([name, calls]) => (/command!?$/.test(name) ? calls.flatMap((call) => redisAccess(file, call)) : [])),
 ];
 
-function accessBy(call: Call): Api {
+function accessBy(call: Call): StoreAccesses {
   if (libraryFunctionOf(call)?.commands) return [];
   return [{ call, store: argumentOf(call, 'store'), key: argumentOf(call, 'key'), value: argumentOf(call, 'value') }];
 }
@@ -72,24 +74,26 @@ export function redisCommandOf(file: FileFacts, { args }: Call): { readonly verb
   return list?.kind === 'list' && verb ? { verb, words: list.items } : undefined;
 }
 
-const commands = [...libraryFunctions.values()].find((known) => known.commands)?.commands;
+const redisCommandTable = [...libraryFunctions.values()].find((known) => known.commands)?.commands;
 
 /** The field of a hash counts as the key, and the hash as its store. */
-function redisAccess(file: FileFacts, call: Call): Api {
+function redisAccess(file: FileFacts, call: Call): StoreAccesses {
   const { verb = '', words = [] } = redisCommandOf(file, call) ?? {};
-  const value = words[commands?.writes[verb] ?? -1];
-  if (!value && !commands?.reads.includes(verb)) return [];
+  const value = words[redisCommandTable?.writes[verb] ?? -1];
+  if (!value && !redisCommandTable?.reads.includes(verb)) return [];
   return [verb.startsWith('H') ? { call, store: words[1], key: words[2], value } : { call, key: words[1], value }];
 }
 
-const namedTables = onceInCode<string, readonly string[]>();
+const namedTablesCache = onceInCode<string, readonly string[]>();
 
 /** Returns the constant names of the ETS tables that a module creates. */
 export const namedTablesOf = (code: Code, module: string): readonly string[] =>
-  namedTables(code, module, () => stepsIn(code, module).flatMap(({ calls, args }) => (calls === ':ets.new' && args[0]?.constant) || []));
+  namedTablesCache(code, module, () =>
+    stepsIn(code, module).flatMap(({ calls, args }) => (calls === ':ets.new' && args[0]?.constant) || []),
+  );
 
 /** Names the store's own atomic operation for this update, for use in the finding's message. */
-export function atomicRemedyOf(file: FileFacts, { read, write }: LostUpdate): string | undefined {
+export function atomicAdviceOf(file: FileFacts, { read, write }: LostUpdate): string | undefined {
   if (write.call.module === 'Agent') return '`Agent.get_and_update/3`';
   if (!/command!?$/.test(write.call.name) || !redisCommandOf(file, write.call)) return libraryFunctionOf(write.call)?.atomic;
   return isSumOf(file, write.value, read.call) ? '`INCRBY`, or a Lua script' : 'a Lua script, or `WATCH` with `MULTI`';

@@ -1,7 +1,7 @@
 /** Estimates whether a node-local table has a single writer. */
 
 import { callSiteOf } from '../../../analysis/calls/call-graph';
-import { entriesOf, isRunByMany } from '../../../analysis/processes/entry-points';
+import { entryPointsOf, isRunByMany } from '../../../analysis/processes/entry-points';
 import { isWrittenByEveryNode } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { FileFacts } from '../../../elixir/facts';
@@ -13,7 +13,7 @@ import { knownBehaviours } from '../../../libraries/functions';
  * task or request.
  */
 export function mayHaveOneWriter(code: Code, file: FileFacts, write: Call): boolean {
-  const entries = entriesOf(code, callSiteOf(file, write));
+  const entries = entryPointsOf(code, callSiteOf(file, write));
   if (entries.some(({ kind }) => kind === 'task') || isRunByMany(code, file, write) || isWrittenByEveryNode(code, file, write))
     return false;
   const servers = new Set(entries.flatMap(({ kind, function: fn }) => (kind === 'callback' ? fn.module : [])));

@@ -1,20 +1,20 @@
 /** Moves calls out of a transaction, or to after a write, so that they run once the change is visible. */
 
-import { findIn } from '../../../analysis/calls/call-graph';
+import { findInExpr } from '../../../analysis/calls/call-graph';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingAt, bindingsUsedIn } from '../../../analysis/values/bindings';
 import { dependenciesOf } from '../../../analysis/values/data-flow';
 import { isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, enclosing, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, hasPart, isUnderscored, statementsOf, tagOf } from '../../../elixir/ir';
+import { type Call, containsKind, descendants, type Expr, isUnderscored, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, doBlock, losesComment, replaceCode, suggestToLab, tupleCode } from '../../../lint/edits/code';
+import { assignmentCode, codeOf, doBlock, losesComment, replaceCode, suggestToLab, tupleCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { namesIn } from '../analysis/cache-keys';
-import { isRepo, writes } from '../analysis/commits';
+import { isRepo, rowWriteSearch } from '../analysis/commits';
 
 /**
  * Suggests running the statements `moved` after the commit. `body` is the transaction function or `Ecto.Multi` step that contains them.
@@ -24,9 +24,10 @@ export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, 
   const statements = statementsOf(body);
   const holder = enclosing(file, body, 'call');
   const kept = statements.filter((e) => !moved.includes(e as Call));
-  if (!holder || kept.length === 0 || moved.some((call) => !statements.includes(call) || findIn(writes, code, file, call))) return [];
+  if (!holder || kept.length === 0 || moved.some((call) => !statements.includes(call) || findInExpr(rowWriteSearch, code, file, call)))
+    return [];
   if (moved.some((call) => isReboundIn(file, call, statementsAfter(file, call)))) return [];
-  const move = isRepo(holder) ? outOfFunction(file, holder, statements, moved) : outOfMulti(file, holder, kept);
+  const move = isRepo(holder) ? moveOutOfTransactionFn(file, holder, statements, moved) : moveOutOfMulti(file, holder, kept);
   const statement = move && statementOf(file, move.transaction);
   if (!statement || !isWholeOf(statement, move.transaction)) return [];
   const { transaction, edits, pattern, returned } = move;
@@ -34,8 +35,8 @@ export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, 
   const then = returned ? [...calls, returned] : [...calls.slice(0, -1), `{:ok, ${calls.at(-1)}}`];
   const result = freshName(file, transaction, 'result');
   const continued = doBlock(`with {:ok, ${pattern}} <- ${result}`, then.join('\n'));
-  const rest = statement.kind === 'match' ? assigned(codeOf(file, statement.pattern.range), continued) : continued;
-  const rewritten = `${assigned(result, codeOf(file, transaction.range, edits))}\n\n${rest}`;
+  const rest = statement.kind === 'match' ? assignmentCode(codeOf(file, statement.pattern.range), continued) : continued;
+  const rewritten = `${assignmentCode(result, codeOf(file, transaction.range, edits))}\n\n${rest}`;
   return suggestToLab('Move it after the commit', replaceCode(file, statement.range, rewritten));
 }
 
@@ -43,7 +44,12 @@ export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, 
  * After `edits`, the transaction returns `{:ok, pattern}`. `returned` is code for the overall result; if absent, the last moved call
  * provides it.
  */
-type Move = { readonly transaction: Call; readonly edits: readonly TextEdit[]; readonly pattern: string; readonly returned?: string };
+type TransactionRewrite = {
+  readonly transaction: Call;
+  readonly edits: readonly TextEdit[];
+  readonly pattern: string;
+  readonly returned?: string;
+};
 
 /** Whether the statements rebind a variable that the call uses. */
 function isReboundIn(file: FileFacts, call: Call, statements: readonly Expr[]): boolean {
@@ -52,7 +58,12 @@ function isReboundIn(file: FileFacts, call: Call, statements: readonly Expr[]): 
   return patterns.some((e) => e.kind === 'variable' && names.has(e.name) && bindingAt(file, e));
 }
 
-function outOfFunction(file: FileFacts, transaction: Call, statements: readonly Expr[], moved: readonly Call[]): Move | undefined {
+function moveOutOfTransactionFn(
+  file: FileFacts,
+  transaction: Call,
+  statements: readonly Expr[],
+  moved: readonly Call[],
+): TransactionRewrite | undefined {
   if (transaction.name !== 'transaction') return undefined;
   const last = statements.at(-1) as Expr;
   const boundInside = (call: Call) =>
@@ -80,16 +91,16 @@ function outOfFunction(file: FileFacts, transaction: Call, statements: readonly 
     const bound = names.length === 0 ? value : returned;
     return { transaction, edits, pattern: bound, returned: `{:ok, ${bound}}` };
   }
-  const ending = replaceCode(file, last.range, `${assigned(value, returned)}\n${tupleCode([value, ...names])}`);
+  const ending = replaceCode(file, last.range, `${assignmentCode(value, returned)}\n${tupleCode([value, ...names])}`);
   return { transaction, edits: [...edits, ending], pattern: tupleCode([value, ...names]), returned: `{:ok, ${value}}` };
 }
 
 /** Removes an `Ecto.Multi` step that contains only the moved calls. Undefined if its result may be read. */
-function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[]): Move | undefined {
+function moveOutOfMulti(file: FileFacts, step: Call, kept: readonly Expr[]): TransactionRewrite | undefined {
   const [multi, name, fun] = step.args;
   const [repo, changes] = fun?.kind === 'fn' ? (fun.clauses[0]?.patterns ?? []) : [];
   const transaction = [...ancestorsOf(file, step)].find((e): e is Call => e.kind === 'call' && isRepo(e) && e.name === 'transaction');
-  const isConstant = kept.length === 1 && tagOf(kept[0]) === 'ok' && !hasPart(kept[0] as Expr, 'call');
+  const isConstant = kept.length === 1 && tagOf(kept[0]) === 'ok' && !containsKind(kept[0] as Expr, 'call');
   if (!multi || !changes || !transaction || !step.piped || !isConstant || name?.kind !== 'atom' || !isUnderscored(repo)) return undefined;
   const range = { start: multi.range.end, end: step.range.end };
   const isRead = (keysIn(file).get(name.value)?.length ?? 0) > 1;
@@ -103,7 +114,7 @@ const keysIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => (e.kind =
 export function afterWriteSuggestions(code: Code, file: FileFacts, clear: Call, write: Call): readonly Suggestion[] {
   // An invalidation that uses an earlier write's result already follows its own write. Moving it would only hide the finding.
   const inputs = clear.args.flatMap((arg) => [...dependenciesOf(file, arg)]);
-  if (inputs.some((e) => e.kind === 'call' && findIn(writes, code, file, e))) return [];
+  if (inputs.some((e) => e.kind === 'call' && findInExpr(rowWriteSearch, code, file, e))) return [];
   const later = statementsAfter(file, clear);
   const index = later.findIndex(({ range }) => contains(range, write.range));
   const statement = later[index];
@@ -112,7 +123,7 @@ export function afterWriteSuggestions(code: Code, file: FileFacts, clear: Call, 
   const [call, result] = [codeOf(file, clear.range), freshName(file, clear, 'result')];
   const isSubject = statement.kind === 'case' && parentOf(file, write) === statement;
   if (isReboundIn(file, clear, later.slice(0, isSubject ? index : index + 1))) return [];
-  const first = (range: Range) => `${assigned(result, codeOf(file, range))}\n${call}`;
+  const first = (range: Range) => `${assignmentCode(result, codeOf(file, range))}\n${call}`;
   const moved = isSubject
     ? `${first(write.range)}\n\n${codeOf(file, statement.range, [replace(write.range, result)])}`
     : index === later.length - 1

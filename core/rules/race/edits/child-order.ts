@@ -17,7 +17,7 @@ export function listAround(file: FileFacts, [first, ...others]: readonly Range[]
 }
 
 /** Under `:rest_for_one` the order also decides which children restart together. */
-const decidesRestarts = (file: FileFacts, list: Range): boolean =>
+const isRestForOneList = (file: FileFacts, list: Range): boolean =>
   childListsIn(file).some(({ root, later }) => {
     const call = parentOf(file, root);
     const strategy = call?.kind === 'call' ? constantOf(file, optionsIn(file, call.args[1]).get('strategy')) : undefined;
@@ -25,11 +25,11 @@ const decidesRestarts = (file: FileFacts, list: Range): boolean =>
   });
 
 /** Moves the items in `moved` to after the item at `index`, or to the front if `index` is -1. */
-export function moveBehind(file: FileFacts, list: List, moved: readonly Expr[], index: number): TextEdit | undefined {
+export function moveItemsAfter(file: FileFacts, list: List, moved: readonly Expr[], index: number): TextEdit | undefined {
   const items = itemsOf(file, list);
   const staying = (some: readonly Item[]): readonly Item[] => some.filter(({ e }) => !moved.includes(e));
   const moving = items?.filter(({ e }) => moved.includes(e)) ?? [];
-  return items && rewrite(file, list, [...staying(items.slice(0, index + 1)), ...moving, ...staying(items.slice(index + 1))]);
+  return items && rewriteList(file, list, [...staying(items.slice(0, index + 1)), ...moving, ...staying(items.slice(index + 1))]);
 }
 
 /** Removes the items from `list` and appends them to `root`, the expression for the complete child list. */
@@ -41,12 +41,12 @@ export function moveToEnd(file: FileFacts, list: List, moved: readonly Expr[], r
   const sum = parentOf(file, list);
   const head = sum?.kind === 'binary' && sum.left === list ? { start: list.range.start, end: sum.right.range.start } : undefined;
   const removal =
-    staying.length > 0 ? rewrite(file, list, staying) : head && !losesComment(file, head, [list.range]) ? replace(head, '') : undefined;
+    staying.length > 0 ? rewriteList(file, list, staying) : head && !losesComment(file, head, [list.range]) ? replace(head, '') : undefined;
   const whole = definitionOf(file, root, 1);
   let last = whole;
   while (last.kind === 'binary' && last.operator === '++') last = last.right;
   const others = last.kind === 'list' && last !== list ? itemsOf(file, last) : undefined;
-  if (last.kind === 'list' && others) return [removal, rewrite(file, last, [...others, ...moving])];
+  if (last.kind === 'list' && others) return [removal, rewriteList(file, last, [...others, ...moving])];
   const added = `[${moving.map(({ code }) => code).join(', ')}]`;
   const comments = moving.flatMap(({ above, behind }) => [...above, behind.trim()]).filter((line) => line !== '');
   const isPlain = last.kind === 'variable' || (last.kind === 'call' && !last.piped && !last.blocks && last.parens !== undefined);
@@ -74,7 +74,7 @@ const restOfLine = ({ text }: FileFacts, offset: number): string =>
 
 /** Undefined for a list that cannot be reordered. */
 function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly Item[] | undefined {
-  if (tail || bare || items.length === 0 || items.some(({ kind }) => kind === 'pair') || decidesRestarts(file, range)) return undefined;
+  if (tail || bare || items.length === 0 || items.some(({ kind }) => kind === 'pair') || isRestForOneList(file, range)) return undefined;
   let start = range.start + 1;
   const found = items.map((e, at): Item => {
     const lines = textOf(file, { start, end: e.range.start })
@@ -89,7 +89,7 @@ function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly 
   return gaps.every((gap) => /^,?$/.test(gap.replace(/#.*/g, '').trim())) ? found : undefined;
 }
 
-function rewrite(file: FileFacts, list: List, items: readonly Item[]): TextEdit {
+function rewriteList(file: FileFacts, list: List, items: readonly Item[]): TextEdit {
   const end = list.items.at(-1)?.range.end ?? list.range.end;
   const below = textOf(file, { start: end + restOfLine(file, end).length, end: list.range.end }).match(/#.*/g) ?? [];
   const isBroken = textOf(file, list.range).includes('\n');

@@ -1,7 +1,7 @@
 /** An optimistic write that the function retries on a conflict. */
 
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
-import type { NamedUpdate } from '../../../analysis/stores/named-updates';
+import type { AccessorUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
@@ -10,7 +10,7 @@ import { ancestorsOf, enclosing, type FileFacts, type FunctionClause, functionCl
 import { atomOrTagOf, type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, doBlock, indented, renameCall, replaceCode } from '../../../lint/edits/code';
+import { assignmentCode, codeOf, doBlock, indented, renameCall, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { effectsIn, isBoundTwice, retryOf } from '../../../lint/edits/retries';
 import type { EditClass, Suggestion } from '../../../lint/rule';
@@ -29,7 +29,12 @@ export interface CompareAndSet extends Label {
 }
 
 /** Suggests a compare-and-set using the store's function named `defined` or, if there is none, a function that the user must add. */
-export function namedCompareAndSet(code: Code, file: FileFacts, update: NamedUpdate, defined: string | undefined): Suggestion | undefined {
+export function namedCompareAndSet(
+  code: Code,
+  file: FileFacts,
+  update: AccessorUpdate,
+  defined: string | undefined,
+): Suggestion | undefined {
   const { reading, writing, write, place } = update;
   // `save(%{record | …})` has its key inside the value.
   const keyCount = place.length === 0 && write.value.kind === 'map' && write.value.base ? 1 : place.length;
@@ -44,7 +49,7 @@ export function namedCompareAndSet(code: Code, file: FileFacts, update: NamedUpd
       ? `Check what \`${defined}\` returns for a conflict.`
       : `The ${isRaft ? 'state machine' : 'store'} must supply \`${name}\`.`,
     before: (expected) => `# Must return {:error, :conflict} if the stored value is no longer \`${expected}\`.`,
-    attempt: (expected, edits) => attemptOf(file, update, tabStop(name), expected, edits),
+    attempt: (expected, edits) => conditionalWriteCode(file, update, tabStop(name), expected, edits),
     conflict: isRaft ? `{:ok, ${conflict}, _leader}` : conflict,
   });
 }
@@ -53,14 +58,14 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   const { read, write } = update;
   const clause = functionClauseOf(file, write.call);
   const parent = parentOf(file, write.call);
-  const piped = pipeInto(file, update);
+  const piped = pipedWriteOf(file, update);
   const chain = parent?.kind === 'arrow' && atomOrTagOf(parent.pattern) === 'ok' ? parentOf(file, parent) : undefined;
   const statement = chain ?? piped?.pipe ?? (parent?.kind === 'match' ? parent : write.call);
   const rest = statementsAfter(file, statement);
   if (!clause || statementOf(file, statement) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
   // A retry would repeat any side effects before the write.
   const others = effectsIn(clause, code, file).filter((call) => call !== read.call && call !== write.call && call !== piped?.pipe);
-  if (others.some((call) => precedes(file, call, write.call) || isAlternative(call, write.call, rest))) return undefined;
+  if (others.some((call) => precedes(file, call, write.call) || isWriteOnOtherBranch(call, write.call, rest))) return undefined;
   const retry = retryOf(file, clause);
   const bound = boundValueOf(file, read.call, write.call);
   const expected = bound ?? freshName(file, read.call, 'current');
@@ -86,10 +91,10 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   const after = codeOf(file, { start: statement.range.end, end: last.range.end }).trimStart();
   const success =
     rest.length > 0 ? `${pattern ?? '_'} ->\n  ${indented(after, '  ')}` : `${pattern ? `${pattern} = ` : ''}${result} -> ${result}`;
-  const computed = piped ? `${assigned(updated, codeOf(file, piped.value.range, reads === statement ? hoisted : []))}\n\n` : '';
+  const computed = piped ? `${assignmentCode(updated, codeOf(file, piped.value.range, reads === statement ? hoisted : []))}\n\n` : '';
   const clauses = `${how.conflict} ->${rest.length > 0 ? `\n  ${retry}\n` : ` ${retry}`}\n${success}`;
   const written = `${computed}${how.before(expected)}\n${doBlock(`case ${attempt}`, clauses)}`;
-  const binding = bound ? '' : `${assigned(expected, codeOf(file, read.call.range))}\n`;
+  const binding = bound ? '' : `${assignmentCode(expected, codeOf(file, read.call.range))}\n`;
   const holders = statementsAfter(file, reads).flatMap(({ range }) => (contains(range, statement.range) ? range.end : []));
   const inner = replaceCode(file, { start: statement.range.start, end: last.range.end }, written);
   const whole = { start: reads.range.start, end: Math.max(last.range.end, reads.range.end, ...holders) };
@@ -114,7 +119,7 @@ function retryInElse(file: FileFacts, chain: Expr, write: Call, how: CompareAndS
 }
 
 /** Matches a write of the form `value |> then(&Store.put(key, &1))`. */
-function pipeInto(file: FileFacts, { write }: LostUpdate): { readonly pipe: Call; readonly value: Expr } | undefined {
+function pipedWriteOf(file: FileFacts, { write }: LostUpdate): { readonly pipe: Call; readonly value: Expr } | undefined {
   const call = enclosing(file, write.call, 'call');
   const [value, fun] = call?.module === 'Kernel' && call.name === 'then' ? call.args : [];
   const clause = fun && onlyClauseOf(fun);
@@ -124,7 +129,7 @@ function pipeInto(file: FileFacts, { write }: LostUpdate): { readonly pipe: Call
 }
 
 /** Whether `call` is the same kind of write on another branch, which the edit would leave unconditional. */
-const isAlternative = (call: Call, write: Call, rest: readonly Expr[]): boolean =>
+const isWriteOnOtherBranch = (call: Call, write: Call, rest: readonly Expr[]): boolean =>
   call.module === write.module && call.name === write.name && !rest.some((e) => contains(e.range, call.range));
 
 function isTail(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
@@ -142,9 +147,9 @@ function boundValueOf(file: FileFacts, read: Call, write: Call): string | undefi
 }
 
 /** Returns the write's code, renamed to `name` and with `expected` inserted before the new value. */
-function attemptOf(
+function conditionalWriteCode(
   file: FileFacts,
-  { writing, write }: NamedUpdate,
+  { writing, write }: AccessorUpdate,
   name: string,
   expected: string,
   edits: readonly TextEdit[],

@@ -1,13 +1,13 @@
 /** Runs a read and the write that depends on it under a lock. */
 
-import { findIn } from '../../../analysis/calls/call-graph';
-import { lastingEffects } from '../../../analysis/stores/backing';
+import { findInExpr } from '../../../analysis/calls/call-graph';
+import { lastingEffectSearch } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { calledFunction } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { codeOf, elixir } from '../../../lint/edits/code';
-import { exprsOf, isKnownBefore, type Section, wrap } from '../../../lint/edits/sections';
+import { exprsOf, isKnownBefore, type Section, wrapSection } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 
 export interface Lock {
@@ -33,7 +33,7 @@ export function lockSuggestion(
 ): Suggestion | undefined {
   const own = section.statements[0] && functionClauseOf(file, section.statements[0])?.def;
   if (exprsOf(section).some((e) => e.kind === 'call' && own && calledFunction(file, e) === own)) return undefined;
-  if (!isLocal && section.statements.some((statement) => findIn(lastingEffects, code, file, statement, 1))) return undefined;
+  if (!isLocal && section.statements.some((statement) => findInExpr(lastingEffectSearch, code, file, statement, 1))) return undefined;
   if (barrier && !isKnownBefore(file, barrier, section)) return undefined;
   const lastStep = barrier && `# Wait for the cast to be handled before the lock is released.\n_ = ${codeOf(file, barrier.range)}`;
   const inCluster = (body: string) => elixir`
@@ -52,6 +52,6 @@ export function lockSuggestion(
     class: 'lab',
     title: isLocal ? 'Read and write under a lock on this node' : 'Read and write under a :global.trans lock',
     caveat: `Every writer must take the lock.${isLocal ? '' : mayBeApart ? ' It needs connected nodes, and no cluster was found.' : ' It does not hold across a partition.'}`,
-    edits: [wrap(file, section, isLocal ? onNode : inCluster, lastStep)],
+    edits: [wrapSection(file, section, isLocal ? onNode : inCluster, lastStep)],
   };
 }

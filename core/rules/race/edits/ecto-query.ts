@@ -1,7 +1,7 @@
 /** Helpers for generating queries: how to refer to `Ecto.Query` macros and to a row's schema. */
 
 import { schemaOf } from '../../../analysis/stores/queries';
-import { described } from '../../../analysis/summaries/descriptions';
+import { lookUpDescription } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, callBehind, usesOf } from '../../../analysis/values/bindings';
 import { sameValue } from '../../../analysis/values/data-flow';
@@ -56,6 +56,6 @@ export function schemaOfRow(code: Code, file: FileFacts, row: Expr) {
   const [module, name] =
     named?.kind === 'alias' ? [named.name, textOf(file, named.range)] : changer ? [changer.module, writtenModuleOf(file, changer)] : [];
   const home = module ?? (read && schemaOf(file, isRepo(read) ? read.args[0] : undefined));
-  const schema = described(file, code, home, schemasDefinedIn);
+  const schema = lookUpDescription(file, code, home, schemasDefinedIn);
   return { ...schema, module: home, name: name ?? `${textOf(file, row.range)}.__struct__`, key: schema?.key?.name ?? 'id' };
 }

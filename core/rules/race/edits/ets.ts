@@ -4,7 +4,7 @@ import { sameValue } from '../../../analysis/values/data-flow';
 import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, onlyClauseOf } from '../../../elixir/ir';
-import { assigned, codeOf, renameCall, replaceCode, suggestToLab } from '../../../lint/edits/code';
+import { assignmentCode, codeOf, renameCall, replaceCode, suggestToLab } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -50,7 +50,7 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
     ? [`${old} = :ets.tab2list(${name})`, `${stale} = Enum.uniq(${old}) -- ${rows}`, insert(`${rows} -- ${old}`)]
     : [`${stale} = :ets.tab2list(${name}) -- ${rows}`, insert(rows)];
   const code = [
-    ...(built === rows ? [] : [assigned(rows, built)]),
+    ...(built === rows ? [] : [assignmentCode(rows, built)]),
     ...steps,
     `Enum.each(${stale}, fn row -> :ets.delete_object(${name}, row) end)`,
     ...(isUsed && !isLoop ? ['true'] : []),

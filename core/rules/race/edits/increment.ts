@@ -10,7 +10,7 @@ import { codeOf, commentLinesIn, losesComment, replaceCode, spanOf } from '../..
 import type { EditClass, Suggestion } from '../../../lint/rule';
 import { type Label, labelOf } from '../../../text/labels';
 import { amountOf } from './update-counter';
-import type { Subject } from './update-function';
+import type { LostUpdateContext } from './update-function';
 
 export interface Increment {
   readonly subtracts: boolean;
@@ -27,10 +27,10 @@ export interface Increment {
  * Builds the `code` that replaces the statements. The optional `command` is a call returning `{:ok, sum}`, needed to replace steps of a
  * `with`.
  */
-type Build = (increment: Increment) => (Label & { code: string; command?: string | undefined; class?: EditClass }) | undefined;
+type IncrementBuilder = (increment: Increment) => (Label & { code: string; command?: string | undefined; class?: EditClass }) | undefined;
 
 /** Undefined unless the statements from the read to the write do nothing but add to the stored number. */
-export function incrementSuggestion({ file, update, section }: Subject, build: Build): Suggestion | undefined {
+export function incrementSuggestion({ file, update, section }: LostUpdateContext, build: IncrementBuilder): Suggestion | undefined {
   const [{ read, write }, [head, more]] = [update, section.statements];
   const chain = head?.kind === 'with' && !more ? head : undefined;
   const all = chain ? [...chain.steps, ...statementsOf(chain.body)] : section.statements;

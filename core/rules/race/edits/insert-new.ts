@@ -33,22 +33,22 @@ export const isBareCall = (statement: Expr, call: Call): boolean =>
   statement === call ||
   (statement.kind === 'match' && statement.value === call && (isAtom(statement.pattern, 'true') || statement.pattern.kind === 'variable'));
 
-function ifInserted(file: FileFacts, insert: Call, won: string, lost: string | undefined): string {
+function ifInsertNewCode(file: FileFacts, insert: Call, won: string, lost: string | undefined): string {
   const otherwise = lost === undefined ? '' : `\nelse\n  ${indented(lost, '  ')}`;
   return `if ${codeOf(file, insert.range, [renameCall(insert, 'insert_new')])} do\n  ${indented(won, '  ')}${otherwise}\nend`;
 }
 
 /** Replaces the lookup with `:ets.insert_new`, if the insert is the first statement of its branch. */
-export function insertFirst(file: FileFacts, { asked, insert, absent, choice, present }: ConditionalInsert): Fix | undefined {
+export function insertNewFix(file: FileFacts, { asked, insert, absent, choice, present }: ConditionalInsert): Fix | undefined {
   const [first] = statementsOf(absent);
   const isTwoWay = choice?.kind === 'case' ? choice.clauses.length === 2 && !choice.clauses.some(({ guard }) => guard) : true;
   if (!choice || !isTwoWay || !contains(choice.range, asked.range) || !first || !isBareCall(first, insert)) return undefined;
   const isSelfContained = (e: Expr) =>
     !bindingsUsedIn(file, e).some(({ at }) => contains(choice.range, at.range) && !contains(e.range, at.range));
   const [rest, lost] = [restOfBlock(file, first), present && codeRangeOf(present)];
-  if (!insert.args.every(isPlain) || ![insert, present ?? insert].every(isSelfContained)) return undefined;
+  if (!insert.args.every(isSafeToEvaluateEarly) || ![insert, present ?? insert].every(isSelfContained)) return undefined;
   if (losesComment(file, choice.range, [rest.range, lost ?? rest.range])) return undefined;
-  const code = ifInserted(file, insert, rest.code || 'true', lost && codeOf(file, lost));
+  const code = ifInsertNewCode(file, insert, rest.code || 'true', lost && codeOf(file, lost));
   const { range, newText } = replaceCode(file, choice.range, code);
   return {
     title: 'Check and insert atomically with :ets.insert_new',
@@ -57,13 +57,14 @@ export function insertFirst(file: FileFacts, { asked, insert, absent, choice, pr
 }
 
 /** Whether the value can be evaluated even if the row exists: it calls only clocks and `self()`. */
-const isPlain = (value: Expr): boolean => callsBelow(value).every((call) => clockOf(call) || calledName(call) === 'Kernel.self');
+const isSafeToEvaluateEarly = (value: Expr): boolean =>
+  callsBelow(value).every((call) => clockOf(call) || calledName(call) === 'Kernel.self');
 
 /**
  * Suggests `insert_new` with a retry, in which the losing process finds the row. Falls back on a lock, which is needed if the row holds the
  * result of the work.
  */
-export function firstInsertSuggestions(code: Code, file: FileFacts, found: ConditionalInsert): readonly Suggestion[] {
+export function insertNewSuggestions(code: Code, file: FileFacts, found: ConditionalInsert): readonly Suggestion[] {
   const { asked, insert, table, key, absent, choice } = found;
   const clause = functionClauseOf(file, insert);
   const statement = statementOf(file, insert);
@@ -72,7 +73,7 @@ export function firstInsertSuggestions(code: Code, file: FileFacts, found: Condi
   if (rest.code === retry) return suggestFix('Use :ets.insert_new', renameCall(insert, 'insert_new'));
   const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new';
   if (retry && isBareCall(statement, insert) && endsFunction(file, statement) && effectsIn(clause, code, file).every(isRepeatable)) {
-    const attempt = ifInserted(file, insert, rest.code || 'true', `# Another process inserted the row first.\n${retry}`);
+    const attempt = ifInsertNewCode(file, insert, rest.code || 'true', `# Another process inserted the row first.\n${retry}`);
     return suggestFix('Use :ets.insert_new, and retry if the row is there', replaceCode(file, rest.range, attempt));
   }
   const work = statementsOf(absent);
@@ -84,7 +85,7 @@ export function firstInsertSuggestions(code: Code, file: FileFacts, found: Condi
   if (retry && isClaimable && effectsIn(clause, code, file).every((call) => !precedes(file, call, asked))) {
     const range = codeRangeOf(absent);
     const without = work.at(-1) === statement ? replaceCode(file, statement.range, 'true') : removeWithSpaceAfter(file, statement.range);
-    const attempt = ifInserted(file, insert, codeOf(file, range, [without]), retry);
+    const attempt = ifInsertNewCode(file, insert, codeOf(file, range, [without]), retry);
     return suggestFix(
       { title: 'Insert with :ets.insert_new before the work', caveat: 'If the work fails, the row stays.' },
       replaceCode(file, range, attempt),

@@ -2,12 +2,12 @@
  * Chooses the suggestions for a lost update: the store's own atomic operation, or else a compare-and-set, plus a lock for the lab to try.
  */
 
-import { callSiteOf, findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph';
+import { callSiteOf, defineCallSearch, findInExpr, libraryOf } from '../../../analysis/calls/call-graph';
 import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
-import { sitesLeadingTo } from '../../../analysis/solver/ways';
-import { backingOf, isExternal } from '../../../analysis/stores/backing';
+import { sitesLeadingTo } from '../../../analysis/solver/call-paths';
+import { backingOf, reachesExternalStore } from '../../../analysis/stores/backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
-import { isNamed, type NamedUpdate } from '../../../analysis/stores/named-updates';
+import { type AccessorUpdate, isAccessorUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { capturesOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { snakeCaseOf } from '../../../analysis/values/name-words';
@@ -15,13 +15,13 @@ import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, functionsIn, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { codeOf, indented, prefixOf, writtenModuleOf } from '../../../lint/edits/code';
-import { exprsOf, isKnownBefore, sectionOf, wrap } from '../../../lint/edits/sections';
+import { exprsOf, isKnownBefore, sectionOf, wrapSection } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
-import { evidenceOf } from '../../../project/evidence';
+import { clusterEvidenceOf } from '../../../project/evidence';
 import type { ProjectFacts } from '../../../project/project';
 import { isCounter, isRate } from '../analysis/ets-counters';
 import { hasOtherWriter } from '../analysis/other-writers';
-import { atomicRemedyOf } from '../analysis/stores';
+import { atomicAdviceOf } from '../analysis/stores';
 import { namedCompareAndSet } from './compare-and-set';
 import { lockSuggestion } from './critical-section';
 import { incrementSuggestion } from './increment';
@@ -30,7 +30,7 @@ import { redisSuggestion } from './redis';
 import { selectReplaceSuggestion } from './select-replace';
 import { requestOf } from './state-requests';
 import { updateCounter } from './update-counter';
-import { type Subject, updateFunctionSuggestion } from './update-function';
+import { type LostUpdateContext, updateFunctionSuggestion } from './update-function';
 
 /** `all` holds all the file's lost updates. Overlapping ones, as in a transfer between two keys, must share one lock. */
 export function lostUpdateSuggestions(
@@ -49,7 +49,7 @@ export function lostUpdateSuggestions(
   if (!section) return [];
   const subject = { code, file, update, section };
   const isAlone = together.length === 1;
-  const isWrapped = isNamed(update) && (update.reading.isWrapped || update.writing.isWrapped);
+  const isWrapped = isAccessorUpdate(update) && (update.reading.isWrapped || update.writing.isWrapped);
   const own = isAlone && !isWrapped ? atomicSuggestion(subject) : undefined;
   if (own && !own.caveat) return [own];
   const counted = updateCounter(code, file, update, all);
@@ -57,7 +57,7 @@ export function lostUpdateSuggestions(
   const atomic = [own, counted, swap, oneRequestSuggestion(subject, together)].flatMap((each) => each ?? []);
   // Suggest no lock if the store has an atomic operation, even if no edit for it can be generated here.
   const { call } = update.write;
-  const hasAtomicStep = call.module === ':ets' ? isCounter(file, update) : atomicRemedyOf(file, update) || requestOf(code, file, call);
+  const hasAtomicStep = call.module === ':ets' ? isCounter(file, update) : atomicAdviceOf(file, update) || requestOf(code, file, call);
   if (atomic.length > 0 || (hasAtomicStep && call.module !== ':persistent_term') || readsCache(subject)) return atomic;
 
   const isOneKey = together.every((each) => keysOf(each).every((key, at) => sameOrAbsent(file, key, keysOf(update)[at])));
@@ -65,13 +65,13 @@ export function lostUpdateSuggestions(
     const isHot = together.some((each) => isRate(file, each)) || isRunByMany(code, file, call);
     return [isHot ? undefined : lockFor(subject, isOneKey)].flatMap((each) => each ?? []);
   }
-  const isUnknown = isNamed(update) && update.writing.via === 'function' && !call.local && !code.defines(update.writing.module);
+  const isUnknown = isAccessorUpdate(update) && update.writing.via === 'function' && !call.local && !code.defines(update.writing.module);
   // A store defined outside the project may be external. Unconnected nodes would all reach it, and each would acquire the lock.
-  const mayBeApart = isUnknown && (!project || evidenceOf(project) !== 'signs');
+  const mayBeApart = isUnknown && (!project || clusterEvidenceOf(project) !== 'signs');
   // The user cannot add a compare-and-set function to a dependency.
   const isOwn = !isUnknown || !project?.dependencies.has(snakeCaseOf(call.module?.split('.')[0] ?? ''));
-  const optimistic = isAlone && isOwn && isNamed(update) && !isWrapped ? optimisticSuggestion(subject, update) : undefined;
-  const isUnsound = isExternal(code, callSiteOf(file, call)) || (mayBeApart && !isOwn);
+  const optimistic = isAlone && isOwn && isAccessorUpdate(update) && !isWrapped ? optimisticSuggestion(subject, update) : undefined;
+  const isUnsound = reachesExternalStore(code, callSiteOf(file, call)) || (mayBeApart && !isOwn);
   const lock = isUnsound ? undefined : lockFor(subject, isOneKey, mayBeApart);
   return [optimistic, lock].flatMap((each) => each ?? []);
 }
@@ -80,32 +80,34 @@ export function lostUpdateSuggestions(
  * Suggests a compare-and-set. If the store has none, returns undefined for a local call, which would not compile, and for an external
  * database, which has better operations.
  */
-function optimisticSuggestion({ code, file }: Subject, update: NamedUpdate): Suggestion | undefined {
+function optimisticSuggestion({ code, file }: LostUpdateContext, update: AccessorUpdate): Suggestion | undefined {
   const { module, call } = update.writing;
   if (/^(?::(?:counters|atomics|dets)|Application)$/.test(module)) return undefined;
   const defined = code.functionsOf(module).find(({ name, isPrivate }) => !isPrivate && /^(?:cas|compare_and_s(?:et|wap))$/.test(name));
-  const isMissing = !defined && (call.local || isExternal(code, callSiteOf(file, call)));
+  const isMissing = !defined && (call.local || reachesExternalStore(code, callSiteOf(file, call)));
   return isMissing ? undefined : namedCompareAndSet(code, file, update, defined?.name);
 }
 
-const caching = searchFor(
+const cacheAccessSearch = defineCallSearch(
   /./,
   (code, step) => /^(?:reads|fills) cache$/.test(libraryOf(code, step)?.does ?? '') || step.calls === ':persistent_term.get',
 );
-const storing = searchFor(/./, (code, step) => /rows$|^(?:writes store|asks another system)$/.test(libraryOf(code, step)?.does ?? ''));
+const backingStoreSearch = defineCallSearch(/./, (code, step) =>
+  /rows$|^(?:writes store|asks another system)$/.test(libraryOf(code, step)?.does ?? ''),
+);
 
 /** Whether the read is served from a node-local cache of another store. A lock would not make that copy any fresher. */
-function readsCache({ code, file, update: { read, write } }: Subject): boolean {
+function readsCache({ code, file, update: { read, write } }: LostUpdateContext): boolean {
   const [reading, writing] = [callSiteOf(file, read.call), callSiteOf(file, write.call)];
-  if (!reading || !writing || !caching(code, reading)) return false;
-  return [reading, writing].some((site) => storing(code, site) !== undefined || isExternal(code, site));
+  if (!reading || !writing || !cacheAccessSearch(code, reading)) return false;
+  return [reading, writing].some((site) => backingStoreSearch(code, site) !== undefined || reachesExternalStore(code, site));
 }
 
 /** Returns the arguments that identify the entry being written. */
 const keysOf = (update: LostUpdate): readonly Expr[] =>
-  isNamed(update) && update.place.length > 0 ? update.place : [update.write.store, update.write.key].flatMap((e) => e ?? []);
+  isAccessorUpdate(update) && update.place.length > 0 ? update.place : [update.write.store, update.write.key].flatMap((e) => e ?? []);
 
-const asynchronous = searchFor(/async|noreply_|Task\.start|spawn/, (_, { calls }) =>
+const asyncCallSearch = defineCallSearch(/async|noreply_|Task\.start|spawn/, (_, { calls }) =>
   /_async!?$|\.(?:async|noreply)_(?!stream)|^Task\.(?:Supervisor\.)?start|^Kernel\.spawn/.test(calls),
 );
 
@@ -121,7 +123,7 @@ function isPerElement(file: FileFacts, e: Expr): boolean {
   return sitesLeadingTo([e], { callers, limits: { hops: 3 } }).some((site) => [site, ...ancestorsOf(file, site)].some(isLoopBody));
 }
 
-function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, mayBeApart = false): Suggestion | undefined {
+function lockFor({ code, file, update, section }: LostUpdateContext, isOneKey: boolean, mayBeApart = false): Suggestion | undefined {
   const { read, write } = update;
   const { call } = write;
   const backing = backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length });
@@ -130,7 +132,7 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   if (isCast && backing.has('table')) return undefined;
   // A lock does not help with a possibly stale read, or with an asynchronous write that may still be in flight.
   if (/^(?:local|leader)_query$/.test(read.call.name) || (isCast && /^:(?:e?rpc|ra)$/.test(call.module ?? ''))) return undefined;
-  if (findIn(asynchronous, code, file, call)) return undefined;
+  if (findInExpr(asyncCallSearch, code, file, call)) return undefined;
   // Other writers would not take the lock. This includes the application, if the code is a migration.
   if (isOneOff(file, call) || hasOtherWriter(code, file, call, section.range)) return undefined;
   // A lock for each element costs more than the loop's own work.
@@ -138,7 +140,7 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   // `:atomics` and `:counters` are used precisely to avoid locks.
   if (/^:(?:atomics|counters)$/.test(call.module ?? '')) return undefined;
   const isLocal = /^(?::ets|:persistent_term|Application|Registry)$/.test(call.module ?? '');
-  const writing = isNamed(update) ? update.writing : undefined;
+  const writing = isAccessorUpdate(update) ? update.writing : undefined;
   const isServer = writing ? /^(?:message|raft)$/.test(writing.via) : call.module === 'Agent' || call.module === ':ets';
   const remoteModule = writing?.via === 'rpc' && !writing.isWrapped ? call.args[1] : undefined;
   const store = isServer ? write.store : remoteModule;
@@ -153,7 +155,7 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
 }
 
 /** Suggests the store's own atomic operation. The suggestion has a caveat if the user needs to verify something. */
-function atomicSuggestion(subject: Subject): Suggestion | undefined {
+function atomicSuggestion(subject: LostUpdateContext): Suggestion | undefined {
   const { code, file, update, section } = subject;
   const { read, write } = update;
   const { call } = write;
@@ -162,7 +164,7 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
   const within = (name: string, head: string, tail = ')'): Suggestion => ({
     class: 'fix',
     title: `Read and write in ${name === 'ConCache.isolated' ? name : 'one transaction of the cache'}`,
-    edits: [wrap(file, section, (body) => `${name}(${head} ->\n  ${body.replace(/\n(?=.)/g, '\n  ')}\nend${tail}`)],
+    edits: [wrapSection(file, section, (body) => `${name}(${head} ->\n  ${body.replace(/\n(?=.)/g, '\n  ')}\nend${tail}`)],
   });
   switch (call.module) {
     case 'Cachex':
@@ -192,9 +194,10 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
         return { title: `Use ${name}`, code: `${sum ? `${sum} = ` : ''}${name}(${store}, ${key}, ${amount})` };
       });
   }
-  if (!isNamed(update)) return redisSuggestion(subject);
+  if (!isAccessorUpdate(update)) return redisSuggestion(subject);
   if (update.writing.via !== 'function') return undefined;
-  if (!code.moduleNamed(update.writing.module)?.uses.some(({ module }) => module === 'Nebulex.Cache')) return ownFunction(subject, update);
+  if (!code.moduleNamed(update.writing.module)?.uses.some(({ module }) => module === 'Nebulex.Cache'))
+    return storeFunctionSuggestion(subject, update);
   const prefix = prefixOf(file, call);
   if (code.versions?.('nebulex', '3.0.0')) return within(`${prefix}transaction`, `[keys: [${key}]], fn`);
   const transaction = (body: string) => {
@@ -202,11 +205,11 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
     const isRead = section.exports.length > 0 || isResultUsed(file, section.statements.at(-1) as Expr);
     return isRead ? `with {:ok, result} <-\n       ${indented(run, '       ')} do\n  result\nend` : run;
   };
-  return { title: 'Read and write in one transaction of the cache', class: 'fix', edits: [wrap(file, section, transaction)] };
+  return { title: 'Read and write in one transaction of the cache', class: 'fix', edits: [wrapSection(file, section, transaction)] };
 }
 
 /** Suggests an `update` or `increment` function that the project's store defines, unless that function has the same race. */
-function ownFunction(subject: Subject, { reading, writing, place }: NamedUpdate): Suggestion | undefined {
+function storeFunctionSuggestion(subject: LostUpdateContext, { reading, writing, place }: AccessorUpdate): Suggestion | undefined {
   const { code, file } = subject;
   if (writing.args.length !== place.length + 1 || reading.args.length !== place.length || writing.name.includes('_')) return undefined;
   const own = functionClauseOf(file, writing.call)?.def;

@@ -9,18 +9,28 @@ import { isWholeOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, fnOf, indented, placedIn, prefixOf, replaceCode } from '../../../lint/edits/code';
+import { assignmentCode, codeOf, elixir, fnCode, indented, prefixOf, replaceCode, withEditPath } from '../../../lint/edits/code';
 import { deferEffects } from '../../../lint/edits/deferred';
-import { withoutHelpers } from '../../../lint/edits/leftovers';
+import { removeUnusedHelpers } from '../../../lint/edits/leftovers';
 import { exportsOf, exprsOf, withResult } from '../../../lint/edits/sections';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
-import { bodyOf, fill, handled, hasWord, impossible, portable, replying, type Scope, scopeOf } from './state-callback';
-import { type Opening, type Request, requestOf, serverOf } from './state-requests';
-import { type Subject, updateFunctionSuggestion } from './update-function';
+import {
+  callbackBodyOf,
+  codeForModule,
+  fillRequestTemplate,
+  handlerCodeOf,
+  hasWord,
+  replyTupleCode,
+  type Scope,
+  scopeOf,
+  untranslatableMarker,
+} from './state-callback';
+import { type InsertionPoint, type Request, requestOf, serverOf } from './state-requests';
+import { type LostUpdateContext, updateFunctionSuggestion } from './update-function';
 
 /** `updates` are the lost updates in the section, such as the two of a transfer. */
-export function oneRequestSuggestion(subject: Subject, updates: readonly LostUpdate[]): Suggestion | undefined {
+export function oneRequestSuggestion(subject: LostUpdateContext, updates: readonly LostUpdate[]): Suggestion | undefined {
   const { code, file, update, section: given } = subject;
   const section = branchesOf(given.statements.at(-1) as Expr)[0] ? given : withResult(file, given);
   const requests = exprsOf(section).flatMap((e) => (e.kind === 'call' && requestOf(code, file, e)) || []);
@@ -28,15 +38,15 @@ export function oneRequestSuggestion(subject: Subject, updates: readonly LostUpd
   const [, other] = updates;
   if (!write) return undefined;
   const targetOf = (request: Request) =>
-    fill(request, request.target, (e) => codeOf(file, e.range))?.replaceAll('__MODULE__', request.front);
+    fillRequestTemplate(request, request.target, (e) => codeOf(file, e.range))?.replaceAll('__MODULE__', request.front);
   const isSameOwner = (request: Request): boolean =>
     request.home === write.home &&
     (targetOf(request) === targetOf(write) || (!other && request.call === update.read.call && request.front !== write.front));
   if (!requests.every(isSameOwner)) return undefined;
-  const generic = () => (other ? undefined : withFunction({ ...subject, section }, requests, write));
+  const generic = () => (other ? undefined : getAndUpdateSuggestion({ ...subject, section }, requests, write));
   // For a generic key-value store, prefer passing a function over moving the caller's logic into the store.
   const isGeneric = /^(?:put|set|write|store|save)$/.test(write.call.name) && section.statements.some((e) => isWholeOf(e, write.call));
-  return (isGeneric ? generic() : undefined) ?? moved({ ...subject, section }, updates, requests, write) ?? generic();
+  return (isGeneric ? generic() : undefined) ?? moveIntoProcessSuggestion({ ...subject, section }, updates, requests, write) ?? generic();
 }
 
 const block = (head: string, body: string): string => `${head} do\n  ${indented(body, '  ')}\nend`;
@@ -48,17 +58,17 @@ const parameterFor = (name: string, body: string): string => (hasWord(body, name
 
 function requestCode({ kind }: Request, target: string, message: string, { scope, body, isUpdate }: Callback, timeout?: string): string {
   const name = kind === 'Agent' ? `Agent.${isUpdate ? 'update' : 'get_and_update'}` : 'GenServer.call';
-  return `${name}(${[target, kind === 'Agent' ? fnOf(parameterFor(scope.state, body), body) : message, timeout ?? []].flat().join(', ')})`;
+  return `${name}(${[target, kind === 'Agent' ? fnCode(parameterFor(scope.state, body), body) : message, timeout ?? []].flat().join(', ')})`;
 }
 
 /**
  * Returns edits that add the `client` function and the `handle_call` clause, or undefined if there is nowhere to insert the clause. The
  * first of `requests` must be the write.
  */
-function definitions(file: FileFacts, requests: readonly Request[], message: string, { scope, body }: Callback, client?: string) {
+function clientAndHandlerEdits(file: FileFacts, requests: readonly Request[], message: string, { scope, body }: Callback, client?: string) {
   const { kind, afterClient } = requests[0] as Request;
-  const added = ({ path, at, indentation }: Opening, code: string) =>
-    placedIn(file, path, insertAt(at, indented(`\n\n${code}`, indentation)));
+  const added = ({ path, at, indentation }: InsertionPoint, code: string) =>
+    withEditPath(file, path, insertAt(at, indented(`\n\n${code}`, indentation)));
   const edits = client && afterClient ? [added(afterClient, client)] : [];
   const opening = requests.find(({ afterHandler }) => afterHandler)?.afterHandler;
   const head = `def handle_call(${message}, ${hasWord(body, scope.from) ? scope.from : '_from'}, ${parameterFor(scope.state, body)})`;
@@ -73,7 +83,12 @@ const suggestionOf = (request: string, edits: readonly SuggestedEdit[]): Suggest
 });
 
 /** Suggests moving the section's code into the process that owns the state. */
-function moved({ code, file, section }: Subject, updates: readonly LostUpdate[], requests: readonly Request[], write: Request) {
+function moveIntoProcessSuggestion(
+  { code, file, section }: LostUpdateContext,
+  updates: readonly LostUpdate[],
+  requests: readonly Request[],
+  write: Request,
+) {
   const own = functionClauseOf(file, write.call)?.def;
   const last = section.statements.at(-1) as Expr;
   // The section may end in `result = if … do write end`.
@@ -102,10 +117,12 @@ function moved({ code, file, section }: Subject, updates: readonly LostUpdate[],
 
   const writes = new Set([...updates.map((each) => each.write), ...requests.filter(({ handling }) => handling.state)].map((e) => e.call));
   const moving = { file, requests, writes, tails: deferral.tails, exports, from: own.module.name, attributes: new Map<string, string>() };
-  const first = bodyOf(moving, statements, write, false);
-  const made = first?.repliesOk && write.kind === 'Agent' ? bodyOf(moving, statements, write, true) : first;
+  const first = callbackBodyOf(moving, statements, write, false);
+  const made = first?.repliesOk && write.kind === 'Agent' ? callbackBodyOf(moving, statements, write, true) : first;
   const isLocal = write.front === own.module.name;
-  const [target, timeout] = [write.target, write.timeout].map((each) => each && fill(write, each, (e) => portable(moving, e, write.front)));
+  const [target, timeout] = [write.target, write.timeout].map(
+    (each) => each && fillRequestTemplate(write, each, (e) => codeForModule(moving, e, write.front)),
+  );
   if (!made || !target) return undefined;
 
   const outer = exprsOf(section)
@@ -124,20 +141,20 @@ function moved({ code, file, section }: Subject, updates: readonly LostUpdate[],
   const call = requestCode(write, target, messageOf(isLocal ? sent.map(outside) : sent), made, timeout);
   const parameters = variables.filter((each) => hasWord(call, each));
   const client = isLocal ? undefined : block(`def ${tag}${parameters[0] ? `(${parameters.join(', ')})` : ''}`, call);
-  const added = definitions(file, [write, ...requests], messageOf(sent), made, client);
+  const added = clientAndHandlerEdits(file, [write, ...requests], messageOf(sent), made, client);
   if (!tag || !added || variables.some((each) => each.startsWith('&'))) return undefined;
 
   const asked = isLocal ? call : `${prefixOf(file, write.call)}${tag}(${parameters.map(outside).join(', ')})`;
   const result = deferral.after(asked, made.scope.fresh('result'));
   const pattern = bound ? codeOf(file, bound.pattern.range) : exports;
   const logs = write.home !== own.module.name && /\bLogger\./.test(made.body);
-  const logging = logs ? (server?.logging ?? []).map((edit) => placedIn(file, added.at(-1)?.path ?? file.path, edit)) : [];
-  const edits = [replaceCode(file, section.range, pattern ? assigned(pattern, result) : result), ...added, ...logging];
-  return suggestionOf(call, [...edits, ...withoutHelpers(file, calls, edits)]);
+  const logging = logs ? (server?.logging ?? []).map((edit) => withEditPath(file, added.at(-1)?.path ?? file.path, edit)) : [];
+  const edits = [replaceCode(file, section.range, pattern ? assignmentCode(pattern, result) : result), ...added, ...logging];
+  return suggestionOf(call, [...edits, ...removeUnusedHelpers(file, calls, edits)]);
 }
 
 /** Suggests adding a `get_and_update` to a store in another module, and passing it the section as a function. */
-function withFunction(subject: Subject, requests: readonly Request[], write: Request): Suggestion | undefined {
+function getAndUpdateSuggestion(subject: LostUpdateContext, requests: readonly Request[], write: Request): Suggestion | undefined {
   const { code, file, update, section } = subject;
   const read = requests.find(({ call }) => call === update.read.call);
   const place = write.call.args.slice(0, -1);
@@ -146,24 +163,29 @@ function withFunction(subject: Subject, requests: readonly Request[], write: Req
     write.front !== functionClauseOf(file, write.call)?.def.module.name;
   if (!read || !isFree || !write.afterClient || requests.length > 2 || write.call.args.at(-1) !== update.write.value) return undefined;
   if (read.call.args.length !== place.length || write.parameters.includes(undefined) || read.front !== write.front) return undefined;
-  const nameOf = (e: Expr): string => write.parameters[write.given.indexOf(e)] ?? impossible;
+  const nameOf = (e: Expr): string => write.parameters[write.given.indexOf(e)] ?? untranslatableMarker;
   const names = place.map(nameOf);
   const scope = scopeOf(new Set([...names, 'fun', 'result', 'value']), read.handling.stateName);
-  const readName = (e: Expr): string => names[read.call.args.indexOf(e)] ?? impossible;
-  const [got, put] = [handled(read, readName, scope), handled(write, (e) => (e === update.write.value ? 'value' : nameOf(e)), scope)];
-  const current = got && fill(read, read.result, readName, got.reply);
-  const target = fill(write, write.target, nameOf);
+  const readName = (e: Expr): string => names[read.call.args.indexOf(e)] ?? untranslatableMarker;
+  const [got, put] = [
+    handlerCodeOf(read, readName, scope),
+    handlerCodeOf(write, (e) => (e === update.write.value ? 'value' : nameOf(e)), scope),
+  ];
+  const current = got && fillRequestTemplate(read, read.result, readName, got.reply);
+  const target = fillRequestTemplate(write, write.target, nameOf);
   if (!got || !put || !current || !target || put.reply !== ':ok') return undefined;
   // A branch without a write would store the old value again, so that must be a no-op.
   const isAlways = section.statements.some((e) => isWholeOf(e, write.call));
   if (!isAlways && (put.before.length > 0 || /fetch\(|\{:/.test(current))) return undefined;
-  const body = [...got.before, `{result, value} = fun.(${current})`, ...put.before, replying(write.kind, 'result', put.state)].join('\n');
+  const body = [...got.before, `{result, value} = fun.(${current})`, ...put.before, replyTupleCode(write.kind, 'result', put.state)].join(
+    '\n',
+  );
   const message = `{:get_and_update, ${[...names.filter((name) => hasWord(body, name)), 'fun'].join(', ')}}`;
   const call = requestCode(write, target, message, { scope, body });
   const client = updateFunctionSuggestion(subject, { place, getAndUpdate: `${prefixOf(file, write.call)}get_and_update` });
   const definition = elixir`
     @doc "Reads and writes in one step. The function returns a result and the new value."
     ${block(`def get_and_update(${[...names, 'fun'].join(', ')})`, call)}`;
-  const added = definitions(file, [write, read], message, { scope, body }, definition);
+  const added = clientAndHandlerEdits(file, [write, read], message, { scope, body }, definition);
   return client && added && suggestionOf(call, [...client.edits, ...added]);
 }

@@ -5,7 +5,7 @@ import { branchesOf, dependsOn } from '../../../analysis/values/data-flow';
 import { isStatement, isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
 import type { FileFacts } from '../../../elixir/facts';
-import { callsBelow, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
+import { callsBelow, containsKind, type Expr, statementsOf } from '../../../elixir/ir';
 import { isSigil, replace } from '../../../lint/edits/basic';
 import { codeOf, codeRangeOf, elixir, losesComment, removeWithSpaceAfter, replaceCode, spanOf } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
@@ -15,16 +15,16 @@ import { contains } from '../../../text/positions';
 import { redisCommandOf } from '../analysis/stores';
 import { compareAndSetSuggestion } from './compare-and-set';
 import { additionOf, type Increment, incrementSuggestion } from './increment';
-import { undone } from './update-counter';
-import type { Subject } from './update-function';
+import { oldValueCode } from './update-counter';
+import type { LostUpdateContext } from './update-function';
 
-export function redisSuggestion(subject: Subject): Suggestion | undefined {
+export function redisSuggestion(subject: LostUpdateContext): Suggestion | undefined {
   const { code, file, update } = subject;
   const { call } = update.write;
   const { verb = '', words = [] } = redisCommandOf(file, call) ?? {};
   const list = call.args.find(({ kind }) => kind === 'list');
   const isWords = list !== undefined && isSigil(file, list);
-  const [, key = '', ...rest] = words.map((word) => (isWords ? quoted(file, word) : codeOf(file, word.range)));
+  const [, key = '', ...rest] = words.map((word) => (isWords ? quoteSigilWord(file, word) : codeOf(file, word.range)));
   // Give up on the options `NX`, `XX` and `GET`, which change the reply.
   if (!list || !verb || call.name.startsWith('noreply') || rest.some((word) => /^"(?:NX|XX|GET)"$/i.test(word))) return undefined;
   const send = (items: readonly string[]): string => codeOf(file, call.range, [replace(list.range, `[${items.join(', ')}]`)]);
@@ -33,7 +33,7 @@ export function redisSuggestion(subject: Subject): Suggestion | undefined {
   // In `~w`, an interpolated option may be several words, and an escape may split one.
   if (isWords && (option?.includes('#{') || more?.includes('#{') || codeOf(file, list.range).includes('\\'))) return undefined;
   const expire = { '"EX"': '"EXPIRE"', '"PX"': '"PEXPIRE"' }[option?.toUpperCase() ?? ''];
-  const commands: Commands = {
+  const commands: CounterCommands = {
     raises: call.name.endsWith('!'),
     isHash: verb === 'HSET',
     add(subtracts, amount) {
@@ -64,13 +64,13 @@ export function redisSuggestion(subject: Subject): Suggestion | undefined {
 }
 
 /** A word of `~w` as a string literal. */
-function quoted(file: FileFacts, word: Expr): string {
+function quoteSigilWord(file: FileFacts, word: Expr): string {
   const partCode = (part: string | Expr) =>
     typeof part === 'string' ? part.replaceAll('"', '\\"') : `#{${codeOf(file, codeRangeOf(part))}}`;
   return word.kind === 'string' ? `"${word.parts.map(partCode).join('')}"` : codeOf(file, word.range);
 }
 
-interface Commands {
+interface CounterCommands {
   readonly raises: boolean;
   readonly isHash: boolean;
   add(subtracts: boolean, amount: string): { readonly title: string; readonly command: string };
@@ -78,7 +78,7 @@ interface Commands {
   readonly expiry: readonly string[];
 }
 
-function countingSuggestion(subject: Subject, commands: Commands): Suggestion | undefined {
+function countingSuggestion(subject: LostUpdateContext, commands: CounterCommands): Suggestion | undefined {
   const { raises, isHash, add, expiry } = commands;
   const plain = ({ subtracts, amount, sum, isResultUsed }: Increment) => {
     const { title, command } = add(subtracts, amount);
@@ -87,14 +87,17 @@ function countingSuggestion(subject: Subject, commands: Commands): Suggestion | 
     const code = !isResultUsed ? [bound, ...expiry] : raises ? [bound, ...expiry, '"OK"'] : [`with ${steps} do\n  {:ok, "OK"}\nend`];
     return isHash && isResultUsed ? undefined : { title, command: raises || expiry[0] ? undefined : command, code: code.join('\n') };
   };
-  return incrementSuggestion(subject, plain) ?? reservingSuggestion(subject, commands);
+  return incrementSuggestion(subject, plain) ?? incrementThenUndoSuggestion(subject, commands);
 }
 
 /**
  * For a write guarded by an `if`, suggests incrementing first, so that each caller checks a different total, and undoing the increment if
  * the check fails.
  */
-function reservingSuggestion({ file, update, section: { statements, exports } }: Subject, commands: Commands): Suggestion | undefined {
+function incrementThenUndoSuggestion(
+  { file, update, section: { statements, exports } }: LostUpdateContext,
+  commands: CounterCommands,
+): Suggestion | undefined {
   const [{ read, write }, { raises, add, expiry }] = [update, commands];
   const [addition, steps, choice] = [additionOf(file, update), statements.slice(0, -1), statements.at(-1)];
   const written = statementOf(file, write.call);
@@ -103,7 +106,7 @@ function reservingSuggestion({ file, update, section: { statements, exports } }:
     return undefined;
   const range = spanOf(steps);
   const isStep = (e: Expr): boolean => e.kind === 'match' && dependsOn(file, e.value, read.call);
-  const isFixed = !hasPart(addition.by, 'call') && !usesVariableBoundIn(file, addition.by, spanOf(statements));
+  const isFixed = !containsKind(addition.by, 'call') && !usesVariableBoundIn(file, addition.by, spanOf(statements));
   const isDropped = isWholeOf(written, write.call) && isStatement(file, written) && !bindingsUsedOutside(file, [written], written.range)[0];
   const isAlone = callsBelow(choice).every(
     (call) => call === write.call || !redisCommandOf(file, call) || call.module !== write.call.module,
@@ -113,7 +116,10 @@ function reservingSuggestion({ file, update, section: { statements, exports } }:
   const [sum, old] = [used.find(addition.isSum)?.name, used.find(addition.isOld)?.name];
   if (used.some((use) => use?.name !== sum && use?.name !== old)) return undefined;
   const [{ title, command }, total] = [add(addition.subtracts, addition.amount), sum ?? freshName(file, write.call, 'count')];
-  const counting = [`${raises ? total : `{:ok, ${total}}`} = ${command}`, ...(old ? [`${old} = ${undone(file, total, addition)}`] : [])];
+  const counting = [
+    `${raises ? total : `{:ok, ${total}}`} = ${command}`,
+    ...(old ? [`${old} = ${oldValueCode(file, total, addition)}`] : []),
+  ];
   const edits = [
     replaceCode(file, range, counting.join('\n')),
     expiry[0] ? replaceCode(file, written.range, expiry[0]) : removeWithSpaceAfter(file, written.range),

@@ -1,14 +1,18 @@
 /** Decides whether an edit may reload a struct's row, and generates the code. Used by both the editor and `race --fix`. */
-import { described, perModule } from '../../../analysis/summaries/descriptions';
+import { lookUpDescription, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { reachedFrom } from '../../../analysis/values/data-flow';
 import { type FileFacts, fullNameOf, functionClauseOf } from '../../../elixir/facts';
 import { callsBelow, descendants, type Expr, isAtom } from '../../../elixir/ir';
 import { schemasDefinedIn } from '../analysis/schemas';
 
-const [prefixes, filters] = [/\bprefix: |:prefix\b|put_query_prefix/, /\bdef(?:delegate)? prepare_query\b|SoftDelete\.Repo/];
-const versioned = /optimistic_lock|stale_error_field|allow_stale|StaleEntryError/;
-const unsaved = /insert_or_update|\bid: nil|:built\b|:loaded\b|\.id [!=]= nil|is_nil\(\w+\.id\)|\b(?:if|unless|case) \w+\.id(?:,| do)/;
+const [queryPrefixMarkers, queryFilterMarkers] = [
+  /\bprefix: |:prefix\b|put_query_prefix/,
+  /\bdef(?:delegate)? prepare_query\b|SoftDelete\.Repo/,
+];
+const staleCheckMarkers = /optimistic_lock|stale_error_field|allow_stale|StaleEntryError/;
+const unsavedStructMarkers =
+  /insert_or_update|\bid: nil|:built\b|:loaded\b|\.id [!=]= nil|is_nil\(\w+\.id\)|\b(?:if|unless|case) \w+\.id(?:,| do)/;
 
 const embedsIn = (file: FileFacts) =>
   perModule(file, ({ body }) => {
@@ -20,16 +24,19 @@ const embedsIn = (file: FileFacts) =>
 export function harmOfReload(code: Code, file: FileFacts, near: Expr, schema: string | undefined): string | undefined {
   const def = functionClauseOf(file, near)?.def;
   const reaches = (word: RegExp) => def && code.mayReach(fullNameOf(def), word, 5);
-  if (reaches(versioned)) return "a reload would bypass the write's own check for an outdated struct, such as `optimistic_lock`.";
-  if (reaches(unsaved)) return 'the function may get a struct that is not stored yet, for which the reload raises.';
-  if (code.filesWith([filters]).length > 0) return "the Repo's `prepare_query/3` may hide the row from the reload, which then raises.";
-  const embedsOf = (module: string | undefined) => described(file, code, module, embedsIn);
+  if (reaches(staleCheckMarkers)) return "a reload would bypass the write's own check for an outdated struct, such as `optimistic_lock`.";
+  if (reaches(unsavedStructMarkers)) return 'the function may get a struct that is not stored yet, for which the reload raises.';
+  if (code.filesWith([queryFilterMarkers]).length > 0)
+    return "the Repo's `prepare_query/3` may hide the row from the reload, which then raises.";
+  const embedsOf = (module: string | undefined) => lookUpDescription(file, code, module, embedsIn);
   const all = [...reachedFrom([schema], (module) => embedsOf(module)?.modules ?? [])];
-  const resets = all.some((each, at) => embedsOf(each)?.hasVirtual || (at && described(file, code, each, schemasDefinedIn)?.unloaded[0]));
+  const resets = all.some(
+    (each, at) => embedsOf(each)?.hasVirtual || (at && lookUpDescription(file, code, each, schemasDefinedIn)?.unloaded[0]),
+  );
   return resets ? 'the reload would reset the virtual fields and preloads of an embed.' : undefined;
 }
 
-export const usesPrefixes = (code: Code): boolean => code.filesWith([prefixes]).some(({ path }) => path.endsWith('.ex'));
+export const usesPrefixes = (code: Code): boolean => code.filesWith([queryPrefixMarkers]).some(({ path }) => path.endsWith('.ex'));
 
 /** `get` reads the row, and `merge` keeps what a query does not load: preloads, virtual fields and `load_in_query: false`. */
 export const reloadCode = (row: string, key: string, hasPrefix: boolean) => ({

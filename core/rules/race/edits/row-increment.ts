@@ -21,10 +21,10 @@ import {
   valueOfPair,
 } from '../../../elixir/ir';
 import { appendItem } from '../../../lint/edits/basic';
-import { assigned, clauseOf, codeOf, codeRangeOf, losesComment, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
-import { leavesUnusedVariable, withoutLeftovers } from '../../../lint/edits/leftovers';
+import { assignmentCode, clauseCode, codeOf, codeRangeOf, losesComment, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
+import { leavesUnusedVariable, removeUnusedCode } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
-import { passedThrough } from '../../../lint/edits/pipes';
+import { wrapArgumentInCall } from '../../../lint/edits/pipes';
 import { caseCode, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -36,7 +36,7 @@ import { queryMacro, schemaOfRow } from './ecto-query';
 import { amountOf } from './update-counter';
 
 /** The size limit of a clause, in expressions. The whole clause is scanned for each of its updates. */
-const longestFunction = 1000;
+const maxClauseSize = 1000;
 
 /**
  * Suggests an `update_all` with `inc:`. Applies only to a bare `change/2` of the one field, with at most one check, which must translate to
@@ -51,7 +51,7 @@ export function rowIncrementSuggestions(
   const [code, [changeset, options], statement] = [codeAround(file, project), update.args, statementOf(file, update)];
   const [row, changes] = changeset?.kind === 'call' && changeset.name === 'change' ? changeset.args : [];
   const [[pair, other], clause] = [pairsOf(changes), functionClauseOf(file, update)];
-  if (!clause || clause.ids.end - clause.ids.start > longestFunction) return [];
+  if (!clause || clause.ids.end - clause.ids.start > maxClauseSize) return [];
   if (row?.kind !== 'variable' || options || other || !value || pair?.value !== value || !isRepo(update) || !isWholeOf(statement, update))
     return [];
   const [old, by, subtracts] = termsOf(boundTo(file, value) ?? value) ?? [];
@@ -86,15 +86,15 @@ export function rowIncrementSuggestions(
   const counted = `${query}\n|> ${prefixOf(file, update)}update_all(inc: [${field}: ${amount}]${schema.hasUpdatedAt ? ', set: [updated_at: DateTime.utc_now()]' : ''})`;
   const [success, updated] = [isUsed ? `{1, [${fresh}]}` : '{1, _}', `%{${row.name} | ${field}: ${fresh}}`];
   const returned = update.name === 'update' && (!target || parentOf(file, target) === statement) ? `{:ok, ${updated}}` : updated;
-  const result = !isUsed ? '' : target ? assigned(codeOf(file, target.range), returned) : returned;
+  const result = !isUsed ? '' : target ? assignmentCode(codeOf(file, target.range), returned) : returned;
   const edit = guard
-    ? onRowCount(code, file, statement, guard, counted, success, result)
-    : replaceCode(file, statement.range, [assigned(success, counted), result || []].flat().join('\n\n'));
+    ? branchOnRowCount(code, file, statement, guard, counted, success, result)
+    : replaceCode(file, statement.range, [assignmentCode(success, counted), result || []].flat().join('\n\n'));
   const replaced = [update, ...(test && edit && contains(edit.range, test.range) ? [test] : [])];
   const kept = [row, by, ...(guard?.bounds.map(({ right }) => right) ?? [])];
   const title = guard ? 'Check and increment in one update_all' : 'Increment in the database with update_all and inc:';
   const caveat = schema.table === undefined ? 'It does not set `updated_at`.' : undefined;
-  return suggestFix({ title, caveat }, ...macro.edits, ...withoutLeftovers(file, replaced, kept), edit);
+  return suggestFix({ title, caveat }, ...macro.edits, ...removeUnusedCode(file, replaced, kept), edit);
 }
 
 /** Parses `old + by`, `old - by`, `Decimal.add(old, by)` or `Decimal.sub(old, by)`. */
@@ -132,7 +132,7 @@ function conditionOfQuery(file: FileFacts, { bounds }: Guard, field: string, row
  * Builds a `case` on the `update_all` code in `counted`: it continues if a row was updated, and otherwise runs the guard's failure branch.
  * Undefined if side effects precede the update.
  */
-function onRowCount(
+function branchOnRowCount(
   code: Code,
   file: FileFacts,
   statement: Expr,
@@ -151,8 +151,8 @@ function onRowCount(
   const [rest, name] = [restOfBlock(file, statement), freshName(file, statement, 'updated')];
   const refused = refusal && codeRangeOf(refusal);
   const clauses = [
-    clauseOf('{0, _}', refused ? codeOf(file, refused) : 'nil'),
-    clauseOf(success, [result, rest.code].filter(Boolean).join('\n') || ':ok'),
+    clauseCode('{0, _}', refused ? codeOf(file, refused) : 'nil'),
+    clauseCode(success, [result, rest.code].filter(Boolean).join('\n') || ':ok'),
   ];
   const isWhole =
     choice && !before[0] && statementOf(file, choice) === choice && !losesComment(file, choice.range, [rest.range, refused ?? rest.range]);
@@ -176,12 +176,20 @@ export function guardedIncrementSuggestions(
   const macro = queryMacro(file, update, 'where');
   const added = own
     ? appendItem(file, own.clauses, `where: ${conditions}`)
-    : passedThrough(file, update, 0, macro.name, `[r], ${conditions}`);
+    : wrapArgumentInCall(file, update, 0, macro.name, `[r], ${conditions}`);
   const [isLast, name] = [!statementsAfter(file, statement)[0], freshName(file, update, 'result')];
   if (!added || (isLast && statement.kind === 'match')) return [];
   const success = statement.kind === 'match' ? codeOf(file, statement.pattern.range) : isLast ? name : '_';
   // Keep the original `if` when removing it would leave the loaded row unused.
   const choice = guard.bounds.some(({ left }) => leavesUnusedVariable(file, left)) ? undefined : guard.choice;
-  const edit = onRowCount(code, file, statement, { ...guard, choice }, codeOf(file, update.range, [added]), success, isLast ? name : '');
+  const edit = branchOnRowCount(
+    code,
+    file,
+    statement,
+    { ...guard, choice },
+    codeOf(file, update.range, [added]),
+    success,
+    isLast ? name : '',
+  );
   return suggestFix('Put the check into the where', ...(own ? [] : macro.edits), edit);
 }

@@ -1,31 +1,31 @@
 /** Ecto: reads a row with `FOR UPDATE`, in one transaction with its update. */
 
-import { findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph';
+import { defineCallSearch, findInExpr, libraryOf } from '../../../analysis/calls/call-graph';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
-import { calledFunction, ingredientsOf, precedes } from '../../../analysis/values/data-flow';
+import { calledFunction, dependenciesInFileOf, precedes } from '../../../analysis/values/data-flow';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, hasPart, keywordValue } from '../../../elixir/ir';
+import { type Call, containsKind, descendants, type Expr, keywordValue } from '../../../elixir/ir';
 import type { LibraryFunction } from '../../../libraries/library';
 import { insertAt } from '../../../lint/edits/basic';
-import { assigned, codeOf, doBlock, elixir, indented, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
-import { type Deferral, deferEffects, isCallBeside } from '../../../lint/edits/deferred';
+import { assignmentCode, codeOf, doBlock, elixir, indented, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
+import { type Deferral, deferEffects, isCallOutside } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
 import { exportsOf, exprsOf, type Section, sectionOf, withResult } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
-import { isAnswer, isRepo, readsOneRow, transactionOf } from '../analysis/commits';
+import { isRepo, readsOneRow, sendsHttpResponse, transactionOf } from '../analysis/commits';
 import { isChangedInMemory } from '../analysis/row-history';
 import { queryMacro, schemaOfRow } from './ecto-query';
 import { harmOfReload, reloadCode, usesPrefixes } from './reload';
 
-const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
+const cachedUsesOf = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
 
 /** With more uses of the row than this, the transaction would cover too much of the function. */
-const mostUses = 30;
+const maxRowUses = 30;
 
 export interface RowUse {
   readonly row: Expr;
@@ -36,19 +36,19 @@ export interface RowUse {
   readonly lock?: string;
 }
 
-export const actsOutside = (library: LibraryFunction | undefined): boolean =>
+export const hasExternalEffect = (library: LibraryFunction | undefined): boolean =>
   /^(?:sends mail|asks another system|tells all nodes|clears cache)$/.test(library?.does ?? '');
 
 /** Searches for effects outside the database. A dynamic call such as `handler.run(…)` counts, since it may do anything. */
-const outside = searchFor(/./, (code, step) => {
+const externalEffectSearch = defineCallSearch(/./, (code, step) => {
   const library = libraryOf(code, step);
-  return library ? actsOutside(library) : /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$/.test(step.calls) && !step.calls.startsWith('repo.');
+  return library ? hasExternalEffect(library) : /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$/.test(step.calls) && !step.calls.startsWith('repo.');
 });
 
 /** The call depth searched for effects. Deeper than in rules, because a missed request would run while the row is locked. */
 const effectDepth = 8;
 
-const inserts = searchFor(/insert/, (code, step) => libraryOf(code, step)?.does === 'inserts rows');
+const rowInsertSearch = defineCallSearch(/insert/, (code, step) => libraryOf(code, step)?.does === 'inserts rows');
 
 /**
  * Suggests locking the row in a transaction, and moves mail, requests, broadcasts and cache invalidations to after the commit. Empty if
@@ -63,18 +63,18 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const repo = [read, update].find((call) => call && isRepo(call));
   // A reload would not refresh the fields that a pattern has already extracted from the row.
   const head = binding && parentOf(file, binding.at);
-  const isTakenApart = head?.kind === 'match' && hasPart(head, 'pair');
+  const isTakenApart = head?.kind === 'match' && containsKind(head, 'pair');
   if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3') || (!read && (!binding || isTakenApart)))
     return [];
   // A read through a different repo may go to a replica, which takes no lock.
   if (read?.module && update.module && isRepo(update) && read.module !== update.module) return [];
-  const uses = binding && !read ? knownUses(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
+  const uses = binding && !read ? cachedUsesOf(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
   const [code, name] = [codeAround(file, project), textOf(file, row.range)];
   const schema = schemaOfRow(code, file, row);
   // The reload would overwrite a changed field, or look in another tenant's table.
   if (!read && (isChangedInMemory(code, [[row, file]], schema.unloaded) || keywordValue(update.args.at(-1), 'prefix'))) return [];
   if (!read && harmOfReload(code, file, update, schema.module)) return [];
-  if (uses.length > mostUses || (read ? ingredientsOf(file, read).some(refusesLock) : schema.isKeyless)) return [];
+  if (uses.length > maxRowUses || (read ? dependenciesInFileOf(file, read).some(forbidsRowLock) : schema.isKeyless)) return [];
   const found = sectionOf(file, [update, ...(read ? [read] : uses), ...guarded]);
   const section = found && withResult(file, found);
   if (!section || (binding && !read && contains(section.range, binding.at.range))) return [];
@@ -83,7 +83,9 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   // Inserting a row that references this one takes a shared lock on its key. Two such transactions would then deadlock on `FOR UPDATE`.
   const sharesKey =
     around &&
-    [...descendants(around)].some((e) => e.kind === 'call' && e.range.end <= section.range.start && findIn(inserts, code, file, e));
+    [...descendants(around)].some(
+      (e) => e.kind === 'call' && e.range.end <= section.range.start && findInExpr(rowInsertSearch, code, file, e),
+    );
   if (sharesKey && project?.dependencies.has('myxql') && !project.dependencies.has('postgrex')) return [];
   const lock = (use.lock ?? 'FOR UPDATE').replace('UPDATE', sharesKey ? 'NO KEY UPDATE' : 'UPDATE');
   const prefix = prefixOf(file, repo);
@@ -99,19 +101,19 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const title = `${read ? 'Lock' : 'Reload'} the row with ${lock} in a transaction`;
   if (around) return suggestFix(title, ...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits)));
   // A response that takes the update as an argument cannot be moved after the commit.
-  if (exprsOf(section).some((e) => e.kind === 'call' && isAnswer(e) && contains(e.range, update.range))) return [];
+  if (exprsOf(section).some((e) => e.kind === 'call' && sendsHttpResponse(e) && contains(e.range, update.range))) return [];
   // The reason of a rollback in a nested transaction would be lost.
   if (exprsOf(section).some(isTransaction)) return [];
   // An insert that fails in another branch would abort the transaction, and lose its error. A later `raise` would undo an insert.
   const isAlternative = (e: Expr) => e.kind === 'call' && !precedes(file, e, update) && !precedes(file, update, e) && e !== update;
   const isUndone = (e: Expr) => exprsOf(section).some((later) => raises(later) && precedes(file, e, later));
-  if (exprsOf(section).some((e) => (isAlternative(e) || isUndone(e)) && findIn(inserts, code, file, e))) return [];
+  if (exprsOf(section).some((e) => (isAlternative(e) || isUndone(e)) && findInExpr(rowInsertSearch, code, file, e))) return [];
   const operations = [update, ...(read ? [read] : []), ...guarded.filter((e) => !precedes(file, update, e))];
-  const mayActLater = (call: Call): boolean => precedes(file, update, call) && leavesModule(code, file, call);
+  const mayActLater = (call: Call): boolean => precedes(file, update, call) && callsImpureForeignCode(code, file, call);
   const isEffect = (e: Expr): boolean =>
-    isCallBeside(e, operations) &&
+    isCallOutside(e, operations) &&
     (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) ||
-      findIn(outside, code, file, e, effectDepth) !== undefined ||
+      findInExpr(externalEffectSearch, code, file, e, effectDepth) !== undefined ||
       mayActLater(e));
   const deferral = deferEffects(file, section.statements, operations, update, isEffect);
   if (!deferral || (deferral.tails.length > 0 && section.exports.length > 0)) return [];
@@ -122,16 +124,18 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
  * Whether the call reaches impure code in another module, other than Ecto, directly or through local functions. Such code may have any
  * effect.
  */
-function leavesModule(code: Code, file: FileFacts, call: Call, seen = new Set<FunctionDef>()): boolean {
+function callsImpureForeignCode(code: Code, file: FileFacts, call: Call, seen = new Set<FunctionDef>()): boolean {
   if (!call.local) return !isRepo(call) && !isPureCall(code, call) && !call.module?.startsWith('Ecto.');
   const def = calledFunction(file, call);
   if (!def || seen.has(def)) return false;
   seen.add(def);
-  return def.clauses.some(({ clause }) => [...descendants(clause)].some((e) => e.kind === 'call' && leavesModule(code, file, e, seen)));
+  return def.clauses.some(({ clause }) =>
+    [...descendants(clause)].some((e) => e.kind === 'call' && callsImpureForeignCode(code, file, e, seen)),
+  );
 }
 
 /** Whether `e` is a query construct with which PostgreSQL rejects `FOR UPDATE`, such as `distinct` or an outer join. */
-export const refusesLock = (e: Expr): boolean =>
+export const forbidsRowLock = (e: Expr): boolean =>
   /^(?:distinct|group_by|union|(?:left|right|full)(?:_join)?)$/.test(e.kind === 'call' ? e.name : e.kind === 'atom' ? e.value : '');
 
 export const isTransaction = (e: Expr): boolean => e.kind === 'call' && isRepo(e) && e.name.startsWith('transact');
@@ -163,8 +167,8 @@ function inTransaction(file: FileFacts, section: Section, repo: string, reload: 
   const last = section.statements.at(-1) as Expr;
   const transaction = (code: string) => transactionCall(`${repo}transaction`, reload + code);
   const [body, name] = [codeOf(file, section.range, [...edits, ...deferral.edits]), freshName(file, last, 'outcome')];
-  if (section.exports.length > 0) return assigned(`{:ok, ${exportsOf(section)}}`, transaction(`${body}\n${exportsOf(section)}`));
-  const bound = assigned(name, transaction(body));
+  if (section.exports.length > 0) return assignmentCode(`{:ok, ${exportsOf(section)}}`, transaction(`${body}\n${exportsOf(section)}`));
+  const bound = assignmentCode(name, transaction(body));
   if (deferral.tails.length > 0) return `${bound}\n\n${doBlock(`with {:ok, ${name}} <- ${name}`, deferral.after(name, name))}`;
   if (!isResultUsed(file, last)) return transaction(body);
   if (last.kind === 'call' && isRepo(last) && last.name === 'update' && !edits.some(({ range }) => contains(last.range, range))) {

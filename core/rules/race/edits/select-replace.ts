@@ -9,20 +9,20 @@ import { type Call, calledName } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { addFunction, addFunctionClause } from '../../../lint/edits/definitions';
-import { withoutHelpers } from '../../../lint/edits/leftovers';
+import { removeUnusedHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import { effectsIn, retryOf } from '../../../lint/edits/retries';
 import { isKnownBefore, sectionOf } from '../../../lint/edits/sections';
 import { restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
-import { columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy } from '../analysis/ets-columns';
+import { columnOf, type EtsReadContext, missingClauseOf, rowWrittenBy, type WrittenRow } from '../analysis/ets-columns';
 import { isKeyedSet } from '../analysis/stores';
 
-const swapMissing = 'defp swap_row(table, [], row), do: :ets.insert_new(table, row)';
+const swapMissingRowClause = 'defp swap_row(table, [], row), do: :ets.insert_new(table, row)';
 
 /** The equality guard is needed for maps: as a pattern, a map also matches larger maps. */
-const swapFound = elixir`
+const swapFoundRowClause = elixir`
   defp swap_row(table, [old], row) do
     :ets.select_replace(table, [{old, [{:"=:=", :"$_", {:const, old}}], [{:const, row}]}]) == 1
   end`;
@@ -75,16 +75,16 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
   const def = findFunction(clause.def.module, 'swap_row', 3);
   const comment = '# Writes the row, unless another process has changed it since the lookup.';
   const helper = def
-    ? mayBeMissing && def.clauses.length === 1 && addFunctionClause(file, def, swapMissing)
-    : addFunction(file, read, `${comment}\n${mayBeMissing ? `${swapMissing}\n\n` : ''}${swapFound}`);
+    ? mayBeMissing && def.clauses.length === 1 && addFunctionClause(file, def, swapMissingRowClause)
+    : addFunction(file, read, `${comment}\n${mayBeMissing ? `${swapMissingRowClause}\n\n` : ''}${swapFoundRowClause}`);
   return {
     class: 'lab',
     title: 'Swap the row with :ets.select_replace, and retry',
-    edits: [...edits, ...withoutHelpers(file, inserts, edits), ...(helper ? [helper] : [])],
+    edits: [...edits, ...removeUnusedHelpers(file, inserts, edits), ...(helper ? [helper] : [])],
   };
 }
 
-function rowCodeOf(file: FileFacts, { module, args: [, given] }: Call, { key, columns, inserts }: Row, found: string): string {
+function rowCodeOf(file: FileFacts, { module, args: [, given] }: Call, { key, columns, inserts }: WrittenRow, found: string): string {
   const values = [...columns].map(([at, { range }]) => [at, codeOf(file, range)] as const);
   if (!inserts) return values.reduce((row, [at, value]) => `put_elem(${row}, ${at}, ${value})`, `hd(${found})`);
   return module === ':ets' && given ? codeOf(file, given.range) : `{${key}, ${values[0]?.[1]}}`;
@@ -94,7 +94,7 @@ function rowCodeOf(file: FileFacts, { module, args: [, given] }: Call, { key, co
  * For a read that returns only the value, returns code for the equivalent `:ets.lookup` result and, if the read has a default, for an
  * `insert_new` of that default row.
  */
-function expectedRows(reading: Reading, insert: Call, { table, key, columns }: Row): readonly (string | undefined)[] {
+function expectedRows(reading: EtsReadContext, insert: Call, { table, key, columns }: WrittenRow): readonly (string | undefined)[] {
   const { file, read } = reading;
   const parent = parentOf(file, read);
   const missing = parent?.kind === 'case' ? missingClauseOf(parent.clauses) : undefined;

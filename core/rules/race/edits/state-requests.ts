@@ -1,12 +1,12 @@
 /** Describes a request to one of the project's GenServers or Agents, and how the process handles it, as code templates. */
 
-import { calleeOf, described, perFunction, perModule } from '../../../analysis/summaries/descriptions';
+import { calleeOf, lookUpDescription, perFunction, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { plain } from '../../../analysis/summaries/summary';
+import { utilityModules } from '../../../analysis/summaries/summary';
 import { bindingAt, bindingOf, boundTo, parameterOf, usesOfPattern } from '../../../analysis/values/bindings';
-import { ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { dependenciesInFileOf, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
-import { argumentsFor, defaultsOf, type Slots, slot, slotsIn, templateOf } from '../../../analysis/values/templates';
+import { argumentsFor, defaultsOf, type SlotNamer, slot, slotsIn, templateOf } from '../../../analysis/values/templates';
 import {
   type FileFacts,
   type FunctionClause,
@@ -38,7 +38,7 @@ import { contains, indentationAt, type Range } from '../../../text/positions';
  * Templates for a request's handler. The slots are argument indexes, `state` (optionally with a key path), `from`, and `=name` for each
  * local variable.
  */
-export interface Handling {
+export interface HandlerTemplate {
   readonly before: readonly string[];
   readonly reply: string;
   /** The new state. Absent if there is no new state to assign. */
@@ -48,20 +48,20 @@ export interface Handling {
   readonly names?: readonly (string | undefined)[];
 }
 
-export interface Opening {
+export interface InsertionPoint {
   readonly path: string;
   readonly at: number;
   readonly indentation: string;
 }
 
-const openingAfter = (file: FileFacts, range: Range): Opening => ({
+const insertionPointAfter = (file: FileFacts, range: Range): InsertionPoint => ({
   path: file.path,
   at: endOfLastLine(file, range),
   indentation: indentationAt(file.text, range.start),
 });
 
 /** A call that reads or writes a process's state, described so that it can be inlined into a callback. */
-export interface Access {
+export interface StateAccess {
   readonly call: Call;
   readonly kind: 'GenServer' | 'Agent';
   /** `front` is the module that sends the request, and `home` is the module whose code handles it. */
@@ -73,15 +73,15 @@ export interface Access {
   readonly args?: readonly string[] | undefined;
   /** The template for the call's return value, in terms of the slot `reply`. */
   readonly result: string;
-  readonly handling: Handling;
+  readonly handling: HandlerTemplate;
 }
 
-export interface Request extends Access {
+export interface Request extends StateAccess {
   readonly target: string;
   readonly timeout: string | undefined;
   /** Insertion points after the client function, and after the `handle_call` clauses for the request. */
-  readonly afterClient: Opening | undefined;
-  readonly afterHandler?: Opening | undefined;
+  readonly afterClient: InsertionPoint | undefined;
+  readonly afterHandler?: InsertionPoint | undefined;
   readonly parameters: readonly (string | undefined)[];
 }
 
@@ -90,8 +90,8 @@ const isRequest = (call: Call): boolean => /^(?:GenServer\.(?:call|cast)|Agent\.
 /** Describes the request that the call makes, directly or through a client function that does nothing else. */
 export function requestOf(code: Code, file: FileFacts, call: Call): Request | undefined {
   const isWorthReading = !isRequest(call) && (call.local || code.mayReach(`${call.module}.${call.name}`, /GenServer|Agent/, 0));
-  const client = isWorthReading ? described(file, code, calleeOf(call), clientsIn) : undefined;
-  const sent = isRequest(call) ? sentBy(file, call, () => undefined) : client?.sent;
+  const client = isWorthReading ? lookUpDescription(file, code, calleeOf(call), clientsIn) : undefined;
+  const sent = isRequest(call) ? describeSentRequest(file, call, () => undefined) : client?.sent;
   const front = client ? call.module : functionClauseOf(file, call)?.def.module.name;
   if (!sent || front === undefined) return undefined;
   const { defaults, result = slot('reply'), after: afterClient, names: parameters = [] } = client ?? {};
@@ -109,15 +109,15 @@ function messageOf(file: FileFacts, { module, args: [, given] }: Call): readonly
   return message?.kind === 'atom' ? [message] : tupleItems(message);
 }
 
-function sentBy(file: FileFacts, call: Call, outer: Slots) {
+function describeSentRequest(file: FileFacts, call: Call, outer: SlotNamer) {
   const [[target, fun, name, list], [tag, ...items]] = [call.args, messageOf(file, call)];
-  const handling = call.module === 'Agent' ? agentHandling(file, call, outer) : undefined;
+  const handling = call.module === 'Agent' ? agentHandlerTemplate(file, call, outer) : undefined;
   if (!target || !fun || !(handling || tag?.kind === 'atom')) return undefined;
   const timeout = list ? call.args[4] : name;
   return {
     target: templateOf(file, target, outer),
     timeout: timeout && templateOf(file, timeout, outer),
-    named: ingredientsOf(file, target).flatMap((e) => (e.kind === 'alias' ? e.name : [])),
+    named: dependenciesInFileOf(file, target).flatMap((e) => (e.kind === 'alias' ? e.name : [])),
     message: `handle_${call.name} ${atomOrTagOf(tag)} ${items.length}`,
     args: items.map((item) => templateOf(file, item, outer)),
     handling,
@@ -125,33 +125,33 @@ function sentBy(file: FileFacts, call: Call, outer: Slots) {
 }
 
 /** Whether the clause has no guard, or one that only checks types and may be dropped when inlining. */
-const checksTypes = ({ guard }: Clause): boolean =>
+const hasOnlyTypeGuards = ({ guard }: Clause): boolean =>
   !guard ||
   [...descendants(guard)].every(
     (e) => e.kind === 'variable' || (e.kind === 'call' ? e.name.startsWith('is_') : e.kind === 'binary' && e.operator === 'and'),
   );
 
 function describeClient(file: FileFacts, { clauses: [own, other] }: FunctionDef) {
-  if (!own || other || !checksTypes(own.clause)) return undefined;
+  if (!own || other || !hasOnlyTypeGuards(own.clause)) return undefined;
   const [first, last, more] = statementsOf(own.clause.body);
   const [call, second] = first ? callsBelow(first).filter(isRequest) : [];
   if (!first || !call || second || more || (last && (last.kind !== 'atom' || first !== call))) return undefined;
-  if (callsBelow(first).some((each) => !contains(call.range, each.range) && !plain.has(each.module ?? ''))) return undefined;
-  const slots: Slots = (variable) =>
+  if (callsBelow(first).some((each) => !contains(call.range, each.range) && !utilityModules.has(each.module ?? ''))) return undefined;
+  const slots: SlotNamer = (variable) =>
     parameterOf(file, variable) ?? (bindingOf(file, variable)?.source.from === 'parameter' ? 'unknown' : undefined);
   return {
-    sent: sentBy(file, call, slots),
+    sent: describeSentRequest(file, call, slots),
     result: templateOf(file, last ?? first, slots, last ? [] : [replace(call.range, slot('reply'))]),
     defaults: defaultsOf(file, own),
     names: own.clause.patterns.map((pattern) => (pattern.kind === 'variable' ? pattern.name : undefined)),
-    after: openingAfter(file, own.clause.range),
+    after: insertionPointAfter(file, own.clause.range),
   };
 }
 
 const clientsIn = (file: FileFacts) => perFunction(file, (def) => describeClient(file, def));
 
 /** Maps the variables of a clause to template slots. The clause's last parameter is the state. */
-function slotsOf(file: FileFacts, clause: Clause, outer: Slots): Slots {
+function slotsOf(file: FileFacts, clause: Clause, outer: SlotNamer): SlotNamer {
   const state = new Set(clause.patterns.slice(-1).flatMap((pattern) => [...descendants(pattern)]));
   return (variable) => {
     const binding = bindingOf(file, variable) ?? bindingAt(file, variable);
@@ -165,9 +165,9 @@ function slotsOf(file: FileFacts, clause: Clause, outer: Slots): Slots {
   };
 }
 
-function agentHandling(file: FileFacts, { name, args: [, fun, called, list] }: Call, outer: Slots): Handling | undefined {
+function agentHandlerTemplate(file: FileFacts, { name, args: [, fun, called, list] }: Call, outer: SlotNamer): HandlerTemplate | undefined {
   const clause = onlyClauseOf(fun);
-  const done = (before: readonly string[], value: string): Handling => ({
+  const done = (before: readonly string[], value: string): HandlerTemplate => ({
     before,
     stateName: nameInPattern(clause?.patterns[0]),
     ...(name === 'get' ? { reply: value } : { reply: ':ok', state: value }),
@@ -179,7 +179,7 @@ function agentHandling(file: FileFacts, { name, args: [, fun, called, list] }: C
   return done(statements.slice(0, -1), statements.at(-1) ?? 'nil');
 }
 
-export const serverOf = (code: Code, file: FileFacts, module: string) => described(file, code, module, serversIn);
+export const serverOf = (code: Code, file: FileFacts, module: string) => lookUpDescription(file, code, module, serversIn);
 
 const serversIn = (file: FileFacts) => perModule(file, (module) => describeServer(file, module));
 
@@ -189,8 +189,8 @@ function describeServer(file: FileFacts, module: ModuleDef) {
     `${def.name} ${atomOrTagOf(clause.patterns[0])} ${tupleItems(clause.patterns[0]).slice(1).length}`;
   const handlers = [...groupBy(clauses, messageOfClause)].map(([message, own]) => {
     const last = own.at(-1) as FunctionClause;
-    const handling = (own.length === 1 ? inlined(file, last) : undefined) ?? delegated(own);
-    return { message, handling, after: last.def.name === 'handle_call' ? openingAfter(file, last.clause.range) : undefined };
+    const handling = (own.length === 1 ? inlinedHandlerTemplate(file, last) : undefined) ?? delegatingHandlerTemplate(own);
+    return { message, handling, after: last.def.name === 'handle_call' ? insertionPointAfter(file, last.clause.range) : undefined };
   });
   return { handlers, logging: requireLogger(file, module) };
 }
@@ -205,11 +205,11 @@ function outcomesOf({ def, clause }: FunctionClause): readonly { at: Expr; reply
 }
 
 /** Converts the clause's body to templates that can be inlined into another clause. */
-function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
+function inlinedHandlerTemplate(file: FileFacts, own: FunctionClause): HandlerTemplate | undefined {
   const { clause, def } = own;
   const [outcomes, items, statements] = [outcomesOf(own), tupleItems(clause.patterns[0]).slice(1), statementsOf(clause.body)];
   const last = statements.at(-1);
-  if (!outcomes || !last || !checksTypes(clause) || items.some(({ kind }) => kind !== 'variable')) return undefined;
+  if (!outcomes || !last || !hasOnlyTypeGuards(clause) || items.some(({ kind }) => kind !== 'variable')) return undefined;
   const slots = slotsOf(file, clause, (variable) => {
     const binding = bindingOf(file, variable);
     if (binding?.source.from !== 'parameter') return undefined;
@@ -236,7 +236,7 @@ function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
 /**
  * Returns templates that call the callback directly, for a handler that cannot be inlined because of several clauses, guards or patterns.
  */
-function delegated(clauses: readonly FunctionClause[]): Handling | undefined {
+function delegatingHandlerTemplate(clauses: readonly FunctionClause[]): HandlerTemplate | undefined {
   const { def, clause } = clauses[0] as FunctionClause;
   if (clauses.some((each) => !outcomesOf(each))) return undefined;
   const items = tupleItems(clause.patterns[0]).slice(1);

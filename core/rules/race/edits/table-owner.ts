@@ -10,7 +10,7 @@ import { statementOf, statementsAfter } from '../../../analysis/values/result-br
 import { callsIn, enclosing, type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
 import { type Call, callsBelow, descendants, statementsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { codeOf, placedIn, replaceCode, suggestFix } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggestFix, withEditPath } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import { indentationAt } from '../../../text/positions';
 import { hasTableOption } from '../analysis/stores';
@@ -23,10 +23,12 @@ const placeholder = 'create_table()';
  */
 export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Call, name: string): readonly Suggestion[] {
   const root = file.path.replace(/(?:^|(?<=\/))lib\/.*/, '');
-  const [start, other] = code.gather(['Application', 'start'], startsIn).filter(({ path }) => path.startsWith(`${root}lib/`));
+  const [start, other] = code
+    .gather(['Application', 'start'], applicationStartEditsIn)
+    .filter(({ path }) => path.startsWith(`${root}lib/`));
   const def = functionClauseOf(file, creation)?.def;
   const options = creation.args[1];
-  if (!start || other || !def || !options || !hasTableOption(file, creation, 'public') || limitsForEver(file)) return [];
+  if (!start || other || !def || !options || !hasTableOption(file, creation, 'public') || hasLimitWithoutReset(file)) return [];
   const isLiteral = [...descendants(options)].every(({ kind }) => /^(?:list|pair|tuple|atom|integer)$/.test(kind));
   // The original `:ets.new` remains, so it must already cope with an existing table.
   if (conditionsOf(file, creation).length === 0 && !enclosing(file, creation, 'try')) return [];
@@ -49,11 +51,11 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
     start.range,
     start.newText.replace(placeholder, () => call),
   );
-  return suggestFix('Create the table when the application starts', placedIn(file, start.path, edit), ...exported);
+  return suggestFix('Create the table when the application starts', withEditPath(file, start.path, edit), ...exported);
 }
 
 /** Whether the functions that use the table add to a count and compare it, while none of them reads a clock, subtracts or deletes. */
-function limitsForEver(file: FileFacts): boolean {
+function hasLimitWithoutReset(file: FileFacts): boolean {
   const uses = file.exprs.filter((e) => e.kind === 'call' && e.module === ':ets');
   const all = exprsRunBy(file, [...new Set(uses.flatMap((e) => functionClauseOf(file, e)?.clause ?? []))]);
   const has = (operators: RegExp): boolean => all.some((e) => (e.kind === 'binary' || e.kind === 'unary') && operators.test(e.operator));
@@ -63,7 +65,7 @@ function limitsForEver(file: FileFacts): boolean {
 }
 
 /** The edit that puts the placeholder before the first statement of each `start/2`. */
-const startsIn = (file: FileFacts) =>
+const applicationStartEditsIn = (file: FileFacts) =>
   functionsIn(file)
     .filter(({ callback }) => callback === 'Application.start/2')
     .flatMap(({ clauses: [first] }) => {

@@ -4,7 +4,14 @@ import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingAt, bindingOf, bindingsUsedOutside, usesOf } from '../../../analysis/values/bindings';
-import { branchesAround, definitionOf, dependenciesOf, dependsOn, ingredientsOf, sameValue } from '../../../analysis/values/data-flow';
+import {
+  branchesAround,
+  definitionOf,
+  dependenciesInFileOf,
+  dependenciesOf,
+  dependsOn,
+  sameValue,
+} from '../../../analysis/values/data-flow';
 import { isResultUsed, isStatement, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
 import { callsTo, type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
@@ -20,14 +27,22 @@ import {
   statementsOf,
 } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, codeRangeOf, indented, losesComment, removeWithSpaceAfter, replaceCode } from '../../../lint/edits/code';
-import { withoutHelpers } from '../../../lint/edits/leftovers';
+import { clauseCode, codeOf, codeRangeOf, indented, losesComment, removeWithSpaceAfter, replaceCode } from '../../../lint/edits/code';
+import { removeUnusedHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import { isKnownBefore, type Section, sectionOf } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
-import { beforeStep, columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy, type Step } from '../analysis/ets-columns';
-import { mirrored, negated } from '../analysis/row-checks';
+import {
+  type CounterStep,
+  columnOf,
+  type EtsReadContext,
+  missingClauseOf,
+  rowWrittenBy,
+  valueBeforeStep,
+  type WrittenRow,
+} from '../analysis/ets-columns';
+import { mirroredOperators, negatedOperators } from '../analysis/row-checks';
 import { isKeyedSet } from '../analysis/stores';
 
 export interface CounterEdit extends Suggestion {
@@ -35,10 +50,10 @@ export interface CounterEdit extends Suggestion {
   readonly isPlain: boolean;
 }
 
-interface Counter extends Reading {
+interface Counter extends EtsReadContext {
   readonly code: Code;
   readonly write: Call;
-  readonly row: Row;
+  readonly row: WrittenRow;
   readonly section: Section;
   /** `sums` are the incremented columns, and `sets` are those set independently of the read. */
   readonly sums: readonly Sum[];
@@ -54,7 +69,7 @@ interface Counter extends Reading {
   readonly start: string | undefined;
 }
 
-interface Sum extends Step {
+interface Sum extends CounterStep {
   readonly at: number;
 }
 
@@ -67,10 +82,10 @@ export function updateCounter(code: Code, file: FileFacts, update: LostUpdate, a
   if (!edits) return undefined;
   const isConstant = counter.sums.every(({ by }) => by.kind === 'integer');
   const replaced = counter.section.statements.flatMap(callsBelow).filter((call) => edits.some(({ range }) => contains(range, call.range)));
-  const helpers = withoutHelpers(file, replaced, edits);
+  const helpers = removeUnusedHelpers(file, replaced, edits);
   return {
     title: 'Use :ets.update_counter',
-    class: all && isKeyedSet(file, update.write.store) && isWholeCounter(counter, all) ? 'fix' : 'lab',
+    class: all && isKeyedSet(file, update.write.store) && hasNoConflictingWriter(counter, all) ? 'fix' : 'lab',
     caveat: tests[0] ? 'A stored number beyond the limit becomes the limit.' : isConstant ? undefined : 'The amount must be an integer.',
     edits: [...edits, ...helpers],
     isPlain: isConstant && helpers.length === 0 && edits.every(({ newText }) => /^(?::ets\.update_counter\(.*\))?$/.test(newText)),
@@ -78,17 +93,17 @@ export function updateCounter(code: Code, file: FileFacts, update: LostUpdate, a
 }
 
 /** Whether no other writer overwrites the count or stores a float in it. */
-function isWholeCounter({ code, file, row, sums }: Counter, all: readonly LostUpdate[]): boolean {
-  const mayBeSame = (other: Row): boolean => {
+function hasNoConflictingWriter({ code, file, row, sums }: Counter, all: readonly LostUpdate[]): boolean {
+  const mayBeSame = (other: WrittenRow): boolean => {
     const [own, theirs] = [row, other].map(({ key }) => /^\{?:\w+/.exec(key)?.[0]);
     return other.table === row.table && (own === undefined || theirs === undefined || own === theirs);
   };
-  return !obstaclesIn(all, { code, file }).some((other) => mayBeSame(other) && sums.some(({ at }) => other.columns.has(at)));
+  return !conflictingWritesIn(all, { code, file }).some((other) => mayBeSame(other) && sums.some(({ at }) => other.columns.has(at)));
 }
 
 /** The rows of the lost updates that no `update_counter` can replace, and the columns that are given a float. */
-const obstaclesIn = onceFor((all: readonly LostUpdate[], { code, file }: Pick<Counter, 'code' | 'file'>): readonly Row[] => {
-  const rowsOf = (calls: readonly Call[]): readonly Row[] => calls.flatMap((call) => rowWrittenBy(code, file, call) ?? []);
+const conflictingWritesIn = onceFor((all: readonly LostUpdate[], { code, file }: Pick<Counter, 'code' | 'file'>): readonly WrittenRow[] => {
+  const rowsOf = (calls: readonly Call[]): readonly WrittenRow[] => calls.flatMap((call) => rowWrittenBy(code, file, call) ?? []);
   const fractional = rowsOf(callsTo(file, [':ets.insert/2'])).flatMap((row) => {
     const columns = new Map([...row.columns].filter(([, value]) => isFractional(definitionOf(file, value))));
     return columns.size > 0 ? { ...row, columns } : [];
@@ -103,7 +118,7 @@ function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: {
   if (columns.some(({ at, value, old }) => (old ? old.at !== at : dependsOn(file, value, read)))) return undefined;
   const sums = columns.flatMap(({ at, old }) => (old?.step ? { at, ...old.step } : []));
   const [sum] = sums;
-  if (!sum || sums.some(({ by }) => ingredientsOf(file, by).some(isFractional))) return undefined;
+  if (!sum || sums.some(({ by }) => dependenciesInFileOf(file, by).some(isFractional))) return undefined;
 
   const parent = parentOf(file, read);
   const lookup = parent?.kind === 'case' && contains(parent.range, write.range) ? parent : undefined;
@@ -118,7 +133,7 @@ function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: {
   const defaults = isFirst
     ? [...initial.columns].map(([at, value]) => {
         const step = sums.find((each) => each.at === at);
-        return step ? beforeStep(file, value, step) : codeOf(file, value.range);
+        return step ? valueBeforeStep(file, value, step) : codeOf(file, value.range);
       })
     : columns.map(({ value, old }) => (old ? old.missing : codeOf(file, value.range)));
   const start = defaults[sum.at - 1];
@@ -132,11 +147,11 @@ function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: {
 const isFractional = (e: Expr): boolean => e.kind === 'float' || (e.kind === 'binary' && e.operator === '/');
 
 /** A condition, and the truth value it must have for the write to run. */
-type Test = readonly [condition: Expr, holds: boolean];
+type WriteCondition = readonly [condition: Expr, holds: boolean];
 
 /** Returns the conditions that guard the write within the section. Undefined if a pattern match decides whether it runs. */
-function testsBefore({ file, write, section, lookup }: Counter): readonly Test[] | undefined {
-  const tests: Test[] = [];
+function testsBefore({ file, write, section, lookup }: Counter): readonly WriteCondition[] | undefined {
+  const tests: WriteCondition[] = [];
   for (const { branch, within } of branchesAround(file, write)) {
     if (!contains(section.range, branch.range)) break;
     if (branch.kind === 'if') tests.push([branch.condition, within === branch.consequent]);
@@ -155,24 +170,24 @@ const takesAnyRow = (pattern: Expr | undefined): boolean =>
   pattern !== undefined &&
   ![...descendants(pattern)].some((e) => /^(?:integer|string|map)$/.test(e.kind) || (e.kind === 'atom' && e.value !== 'ok'));
 
-export const amountOf = (file: FileFacts, { by, subtracts }: Step): string =>
+export const amountOf = (file: FileFacts, { by, subtracts }: CounterStep): string =>
   subtracts ? `-${asOperand(codeOf(file, by.range))}` : codeOf(file, by.range);
 
-export const undone = (file: FileFacts, sum: string, { by, subtracts }: Step): string =>
+export const oldValueCode = (file: FileFacts, sum: string, { by, subtracts }: CounterStep): string =>
   `${sum} ${subtracts ? '+' : '-'} ${asOperand(codeOf(file, by.range))}`;
 
-const counting = ({ row, ifMissing }: Counter, operation: string): string =>
+const updateCounterCode = ({ row, ifMissing }: Counter, operation: string): string =>
   `:ets.update_counter(${[row.table, row.key, operation, ...ifMissing].join(', ')})`;
 
-const listed = (items: readonly string[]): string => (items.length === 1 ? items.join() : `[${items.join(', ')}]`);
+const itemOrListCode = (items: readonly string[]): string => (items.length === 1 ? items.join() : `[${items.join(', ')}]`);
 
-const adding = (counter: Counter): string =>
-  counting(counter, listed(counter.sums.map((sum) => `{${sum.at + 1}, ${amountOf(counter.file, sum)}}`)));
+const incrementCode = (counter: Counter): string =>
+  updateCounterCode(counter, itemOrListCode(counter.sums.map((sum) => `{${sum.at + 1}, ${amountOf(counter.file, sum)}}`)));
 
 /** Returns the lines still needed after `update_counter`: an update of the other columns, and the write's result. */
 function restOfWrite({ file, write, row, sets }: Counter): readonly string[] {
   const changes = sets.map(([at, value]) => `{${at + 1}, ${codeOf(file, value.range)}}`);
-  const setting = changes.length > 0 ? [`:ets.update_element(${row.table}, ${row.key}, ${listed(changes)})`] : [];
+  const setting = changes.length > 0 ? [`:ets.update_element(${row.table}, ${row.key}, ${itemOrListCode(changes)})`] : [];
   const isReturned = isResultUsed(file, write) && statementOf(file, write) === write;
   return isReturned && (setting.length === 0 || row.result !== 'true') ? [...setting, row.result] : setting;
 }
@@ -216,8 +231,8 @@ function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
     !losesComment(file, { start: written.range.end, end: result.range.start });
   const [sumTo, oldTo] = isResult ? [] : [total && `${total} = `, old && `${old.name} = `];
   const lines = [
-    old && !total ? [] : (sumTo ?? '') + adding(counter),
-    old ? (oldTo ?? '') + undone(file, total ?? adding(counter), sum) : [],
+    old && !total ? [] : (sumTo ?? '') + incrementCode(counter),
+    old ? (oldTo ?? '') + oldValueCode(file, total ?? incrementCode(counter), sum) : [],
     restOfWrite(counter),
   ].flat();
   const edits = [
@@ -227,26 +242,26 @@ function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
   ];
   if (!lookup || !own) return edits;
   // With no clause that inserts a missing row, keep the lookup as an existence check.
-  if (!first) return [...edits, ...existenceCheck(counter, own, bindings)];
+  if (!first) return [...edits, ...underscoreUnusedBindings(counter, own, bindings)];
 
   const isKeyBound = bindings.some((binding) => binding.name === row.key);
   const body = codeOf(file, codeRangeOf(own.body), edits);
   if (lookup.clauses.length > 2 || (isKeyBound && !isKnownKey(counter)) || losesComment(file, lookup.range, [codeRangeOf(own.body)]))
     return undefined;
   const isInline = statementOf(file, lookup) === lookup || !body.includes('\n');
-  return isInline && endsAlike(counter) ? [replaceCode(file, lookup.range, body)] : undefined;
+  return isInline && branchesContinueAlike(counter) ? [replaceCode(file, lookup.range, body)] : undefined;
 }
 
 const isKnownKey = ({ file, read, row }: Counter): boolean => read.args.some(({ range }) => codeOf(file, range) === row.key);
 
 /** Returns edits that prefix the row pattern's now unused variables with an underscore. */
-function existenceCheck({ row }: Counter, { patterns: [pattern] }: Clause, bindings: readonly Binding[]): readonly TextEdit[] {
+function underscoreUnusedBindings({ row }: Counter, { patterns: [pattern] }: Clause, bindings: readonly Binding[]): readonly TextEdit[] {
   const gone = bindings.filter(({ at, name }) => pattern && contains(pattern.range, at.range) && !name.startsWith('_') && name !== row.key);
   return gone.map(({ at, name }) => replace(at.range, `_${name}`));
 }
 
 /** Whether the code after the initial insert equals the code after the write, with the initial value substituted for the sum. */
-function endsAlike(counter: Counter): boolean {
+function branchesContinueAlike(counter: Counter): boolean {
   const { code, file, write, sum, first } = counter;
   const [opening] = first ? statementsOf(first.body) : [];
   const initial = opening?.kind === 'call' ? rowWrittenBy(code, file, opening)?.columns.get(sum.at) : undefined;
@@ -269,38 +284,42 @@ function isSumOf(counter: Counter, e: Expr | undefined): boolean {
 function countInCase(counter: Counter): readonly TextEdit[] | undefined {
   const { sum, sums } = counter;
   if (sums.length > 1 || sum.by.kind !== 'integer') return undefined;
-  return caseOnOld(counter, undone(counter.file, adding(counter), sum), (old) => old);
+  return caseOnOldValue(counter, oldValueCode(counter.file, incrementCode(counter), sum), (old) => old);
 }
 
 /**
  * Rewrites a step of 1 that is guarded by a limit. `update_counter` clamps at the limit, and also returns the old value for the existing
  * check.
  */
-function countUpTo(counter: Counter, test: Test): readonly TextEdit[] | undefined {
+function countUpTo(counter: Counter, test: WriteCondition): readonly TextEdit[] | undefined {
   const { code, file, read, write, section, sums, sum, sets, lookup, start } = counter;
   const limit = !sums[1] && sets.length === 0 && sum.by.kind === 'integer' && sum.by.value === 1 ? limitOf(counter, test) : undefined;
   // If the default is already at the limit, `update_counter` would insert a row that the original code refuses.
   if (limit === undefined || limit === start) return undefined;
   const operation = `[{${sum.at + 1}, 0}, {${sum.at + 1}, ${amountOf(file, sum)}, ${limit}, ${limit}}]`;
-  if (lookup) return caseOnOld(counter, counting(counter, operation), (old) => (old === '_' ? old : `[${old}, _]`));
+  if (lookup) return caseOnOldValue(counter, updateCounterCode(counter, operation), (old) => (old === '_' ? old : `[${old}, _]`));
   const [reads, ...later] = section.statements;
   const [old, other] = reads?.kind === 'match' ? bindingsUsedOutside(file, [reads], reads.range) : [];
   const use = old && usesOf(file, old)[0];
   const mayFail = later.slice(0, -1).some((e) => callsBelow(e).some((call) => call.name === 'raise' || !isPureCall(code, call)));
   if (!reads || !old || other || columnOf(counter, use)?.at !== sum.at || columnOf(counter, use)?.step || mayFail) return undefined;
   if (!contains(reads.range, read.range) || losesComment(file, reads.range)) return undefined;
-  return [replaceCode(file, reads.range, `[${old.name}, _] = ${counting(counter, operation)}`), ...withoutWrite(counter, write)];
+  return [replaceCode(file, reads.range, `[${old.name}, _] = ${updateCounterCode(counter, operation)}`), ...withoutWrite(counter, write)];
 }
 
 /** Code for the last number that the check lets the counter reach. */
-function limitOf(counter: Counter, [condition, holds]: Test): string | undefined {
+function limitOf(counter: Counter, [condition, holds]: WriteCondition): string | undefined {
   const { file, read, section, sum } = counter;
   if (condition.kind !== 'binary') return undefined;
   for (const [value, limit] of bothOrders(condition)) {
-    const [column, given] = [columnOf(counter, value), value === condition.left ? condition.operator : mirrored[condition.operator]];
-    const operator = holds ? given : negated[given ?? ''];
-    if (column?.at !== sum.at || !operator?.startsWith(sum.subtracts ? '>' : '<') || !negated[operator]) continue;
-    if (dependsOn(file, limit, read) || !isKnownBefore(file, limit, section) || ingredientsOf(file, limit).some(isFractional)) continue;
+    const [column, given] = [
+      columnOf(counter, value),
+      value === condition.left ? condition.operator : mirroredOperators[condition.operator],
+    ];
+    const operator = holds ? given : negatedOperators[given ?? ''];
+    if (column?.at !== sum.at || !operator?.startsWith(sum.subtracts ? '>' : '<') || !negatedOperators[operator]) continue;
+    if (dependsOn(file, limit, read) || !isKnownBefore(file, limit, section) || dependenciesInFileOf(file, limit).some(isFractional))
+      continue;
     if (column.step && !sameValue(file, column.step.by, sum.by)) continue;
     const beyond = (Number(operator.endsWith('=')) - Number(column.step !== undefined)) * (sum.subtracts ? -1 : 1);
     if (beyond === 0) return codeOf(file, limit.range);
@@ -325,7 +344,7 @@ function withoutWrite(counter: Counter, write: Call): readonly TextEdit[] {
 }
 
 /** Rewrites the lookup's `case` to match on the counter's old value instead of on the row. */
-function caseOnOld(counter: Counter, subject: string, patternFor: (old: string) => string): readonly TextEdit[] | undefined {
+function caseOnOldValue(counter: Counter, subject: string, patternFor: (old: string) => string): readonly TextEdit[] | undefined {
   const { file, write, sum, sets, lookup, first, start } = counter;
   const opening = first && statementsOf(first.body)[0];
   if (!lookup || !first || opening?.kind !== 'call' || !start || sets.length > 0) return undefined;
@@ -347,11 +366,11 @@ function caseOnOld(counter: Counter, subject: string, patternFor: (old: string) 
     return left.every(isOld) ? patternFor(left[0]?.name ?? '_') + guard : undefined;
   });
   if (heads.includes(undefined) || found.at(-1)?.guard) return undefined;
-  const isAlike = endsAlike(counter);
+  const isAlike = branchesContinueAlike(counter);
   if (!isAlike && !/^-?\d+$|^@\w+$/.test(start)) return undefined;
   const clauses = [
-    ...(isAlike ? [] : [clauseOf(patternFor(start), bodyOf(first))]),
-    ...found.map((clause, at) => clauseOf(heads[at] ?? '', bodyOf(clause))),
+    ...(isAlike ? [] : [clauseCode(patternFor(start), bodyOf(first))]),
+    ...found.map((clause, at) => clauseCode(heads[at] ?? '', bodyOf(clause))),
   ];
   const [only, other] = found;
   if (isAlike && only && !other && statementOf(file, lookup) === lookup)

@@ -8,14 +8,14 @@ import { statementOf } from '../../../analysis/values/result-branches';
 import { slot } from '../../../analysis/values/templates';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Expr, isAtom } from '../../../elixir/ir';
-import { assigned, codeOf, fnOf, replaceCode } from '../../../lint/edits/code';
+import { assignmentCode, codeOf, fnCode, replaceCode } from '../../../lint/edits/code';
 import { exportsOf, exprsOf, isKnownBefore, type Section, withResult } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
-import { bodyOf } from './state-callback';
+import { callbackBodyOf } from './state-callback';
 
 /** A lost update, and the statements from its read to its write. */
-export interface Subject {
+export interface LostUpdateContext {
   readonly code: Code;
   readonly file: FileFacts;
   readonly update: LostUpdate;
@@ -34,7 +34,10 @@ export interface UpdateFunctions {
 }
 
 /** Returns undefined if the moved code could block or crash the store's process, which will run it. */
-export function updateFunctionSuggestion({ code, file, update, section: given }: Subject, how: UpdateFunctions): Suggestion | undefined {
+export function updateFunctionSuggestion(
+  { code, file, update, section: given }: LostUpdateContext,
+  how: UpdateFunctions,
+): Suggestion | undefined {
   const { read, write } = update;
   const section = withResult(file, given);
   const { statements, range } = section;
@@ -59,9 +62,9 @@ export function updateFunctionSuggestion({ code, file, update, section: given }:
   const isLast = written === statements.at(-1);
   const isPlain = isLast && !exports && how.update !== undefined;
   const name = isPlain ? how.update : how.getAndUpdate;
-  const made = bodyOf({ file, requests: [get, put], writes: new Set([write.call]), tails: [], exports }, statements, put, isPlain);
+  const made = callbackBodyOf({ file, requests: [get, put], writes: new Set([write.call]), tails: [], exports }, statements, put, isPlain);
   if (!made || !name || (exports && !isLast)) return undefined;
-  const call = `${name}(${[...how.place.map((e) => codeOf(file, e.range)), fnOf(made.scope.state, made.body)].join(', ')})`;
-  const edits = [replaceCode(file, range, exports ? assigned(exports, call) : call)];
+  const call = `${name}(${[...how.place.map((e) => codeOf(file, e.range)), fnCode(made.scope.state, made.body)].join(', ')})`;
+  const edits = [replaceCode(file, range, exports ? assignmentCode(exports, call) : call)];
   return { title: `Read and write in one ${name.replace(/^.*\./, '')}`, caveat: how.caveat, class: 'fix', edits };
 }

@@ -1,7 +1,7 @@
 /** Ecto: inserts that leave a conflict to the database, and still return the row that is stored. */
 
 import { callSiteOf } from '../../../analysis/calls/call-graph';
-import { isRunBy } from '../../../analysis/solver/ways';
+import { mayRunInside } from '../../../analysis/solver/call-paths';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { schemaOf } from '../../../analysis/stores/queries';
 import { codeAround } from '../../../analysis/summaries/project-code';
@@ -23,16 +23,16 @@ import { freshName } from '../../../lint/edits/names';
 import { effectsIn, retryOf } from '../../../lint/edits/retries';
 import { caseCode } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import { isBefore, type ProjectFacts } from '../../../project/project';
+import { isDependencyOlderThan, type ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
 import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
 
-export const atoms = (columns: readonly string[]): string => `[${columns.map((column) => `:${column}`).join(', ')}]`;
+export const atomListCode = (columns: readonly string[]): string => `[${columns.map((column) => `:${column}`).join(', ')}]`;
 
 /** Replacing a column with itself makes the database return the stored row, which `on_conflict: :nothing` does not. */
-export function upsertOptions(columns: readonly string[], target = atoms(columns)): readonly string[] {
-  return [`on_conflict: {:replace, ${atoms(columns.slice(0, 1))}}`, `conflict_target: ${target}`, 'returning: true'];
+export function upsertOptions(columns: readonly string[], target = atomListCode(columns)): readonly string[] {
+  return [`on_conflict: {:replace, ${atomListCode(columns.slice(0, 1))}}`, `conflict_target: ${target}`, 'returning: true'];
 }
 
 /** Returns the edit that turns the insert into an upsert. Not possible on MySQL, which has neither a conflict target nor `RETURNING`. */
@@ -42,7 +42,7 @@ function upsertOf(file: FileFacts, project: ProjectFacts | undefined, { insert: 
   if (insert?.kind !== 'call' || !isRepo(insert) || project?.dependencies.has('myxql')) return undefined;
   if (other || (helper && schemaOf(file, insert.args[0]) !== schema) || !/^insert!?$/.test(insert.name)) return undefined;
   // Ecto 2 has no `{:replace, fields}`.
-  if (isBefore(project, 'ecto', '3')) return undefined;
+  if (isDependencyOlderThan(project, 'ecto', '3')) return undefined;
   // Other callers of the helper may count on its error.
   if (helper && !onlyCallOf(file, helper)) return undefined;
   const options = insert.args[1];
@@ -56,7 +56,7 @@ function upsertOf(file: FileFacts, project: ProjectFacts | undefined, { insert: 
  * Suggests an upsert, after which the losing request continues as if it had inserted the row. If the "found" and "not found" branches
  * behave differently, suggests a retry instead.
  */
-export function firstRowSuggestions(
+export function upsertOrRetrySuggestions(
   file: FileFacts,
   project: ProjectFacts | undefined,
   found: ConditionalInsert,
@@ -80,13 +80,13 @@ export function firstRowSuggestions(
   if (!clause || !retry || !row || options || !site || !isRepo(insert)) return [];
   if (statementOf(file, insert) !== insert || later[0] || !endsFunction(file, insert) || statementsAfter(file, insert)[0]) return [];
   // A failed insert aborts the transaction around it.
-  if (isRunBy(code, site, 'transaction')) return [];
+  if (mayRunInside(code, site, 'transaction')) return [];
   const isRepeated = (call: Call) => call !== asked && precedes(file, call, insert) && !contains(insert.range, call.range) && !isRepo(call);
   if (effectsIn(clause, code, file).some(isRepeated)) return [];
   const steps = [
     codeOf(file, row.range),
     ...(definitionOf(file, row).kind === 'map' ? ['Ecto.Changeset.change()'] : []),
-    `Ecto.Changeset.unique_constraint(${atoms(columns)})`,
+    `Ecto.Changeset.unique_constraint(${atomListCode(columns)})`,
     `${prefixOf(file, insert)}insert()`,
   ];
   const unwrapped = '{:ok, row} -> row\n{:error, changeset} -> raise Ecto.InvalidChangesetError, action: :insert, changeset: changeset';

@@ -1,17 +1,17 @@
 /** Finds process lookups, including wrapped ones, and the calls that run when no process is found. */
 
 import { type Outcome, outcomesOf } from '../../../analysis/solver/outcomes';
-import { calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
+import { calleeOf, lookUpDescription, perFunction } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { notFoundBranches } from '../../../analysis/values/not-found-branches';
 import { emptyList, type Shape, shapeOfPattern } from '../../../analysis/values/pattern-matching';
-import { isCompared, takesError } from '../../../analysis/values/result-branches';
+import { isCompared, isErrorPattern } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, type Expr } from '../../../elixir/ir';
-import { lookupOf, lookups } from '../../../project/usage/cluster-names';
+import { lookupFunctions, lookupOf } from '../../../project/usage/cluster-names';
 
-export const allLookups = [...lookups, 'Registry.lookup/2'];
+export const allLookups = [...lookupFunctions, 'Registry.lookup/2'];
 
 export const isLookup = (e: Expr): boolean => allLookups.some((name) => name.split('/')[0] === calledName(e));
 
@@ -30,7 +30,7 @@ function onMiss(file: FileFacts, call: Call, shape: Shape) {
     branch?.body ?? ((by.kind === 'if' && (shape === 'false' || shape === 'nil') && by.alternative) || []);
   const first = outcomesOf(file, call, { shape });
   const branches = [...notFoundBranches(file, { call, absent }), ...first.flatMap(bodyOf)];
-  const literals = branches.flatMap(resultsOf).filter((e) => e.kind === 'atom' || takesError(e));
+  const literals = branches.flatMap(resultsOf).filter((e) => e.kind === 'atom' || isErrorPattern(e));
   const next = literals.flatMap((e) => outcomesOf(file, e, { shape: shapeOfPattern(e) }));
   return { branches: [...branches, ...next.flatMap(bodyOf)], outcomes: [...first, ...next] };
 }
@@ -49,7 +49,7 @@ const missesIn = (file: FileFacts) =>
 export const missedLookupsIn = (file: FileFacts, code: Code) =>
   [...file.calls.values()].flat().flatMap((call) => {
     const isHelper = isCompared(file, call) && code.mayReach(calledName(call), /lookup|whereis/, 0);
-    const miss = isLookup(call) ? missOf(file, call) : isHelper && described(file, code, calleeOf(call), missesIn);
+    const miss = isLookup(call) ? missOf(file, call) : isHelper && lookUpDescription(file, code, calleeOf(call), missesIn);
     if (!miss) return [];
     const { branches } = onMiss(file, call, miss.shape);
     // A retry repeats the lookup, so the rest of its clause does not follow from this miss.

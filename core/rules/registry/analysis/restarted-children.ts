@@ -1,8 +1,8 @@
 /** Determines whether a child is restarted, by its supervisor or at the request of another process. */
 
-import { type CallSite, callersOf, callSiteOf, keyOf, stepAt } from '../../../analysis/calls/call-graph';
+import { type CallSite, callersOf, callSiteOf, stepAt, summaryKeyOf } from '../../../analysis/calls/call-graph';
+import { findOnSomeCallPath } from '../../../analysis/solver/call-paths';
 import { defineFlow } from '../../../analysis/solver/flow';
-import { someWayTo } from '../../../analysis/solver/ways';
 import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { everything } from '../../../analysis/values/flow/parts';
@@ -11,9 +11,9 @@ import { keywordValue } from '../../../elixir/ir';
 import { childOf, restartIn } from '../../../project/on-demand';
 import type { ProjectFacts } from '../../../project/project';
 
-const restarting = ['Supervisor.restart_child/2', ':supervisor.restart_child/2'];
-const starting = ['Supervisor.start_child/2', 'DynamicSupervisor.start_child/2', ':supervisor.start_child/2'];
-const watching = /^(?::net_kernel\.monitor_nodes|Node\.monitor|Process\.monitor|:erlang\.monitor(?:_node)?)$/;
+const restartChildFunctions = ['Supervisor.restart_child/2', ':supervisor.restart_child/2'];
+const startChildFunctions = ['Supervisor.start_child/2', 'DynamicSupervisor.start_child/2', ':supervisor.start_child/2'];
+const monitorCallPattern = /^(?::net_kernel\.monitor_nodes|Node\.monitor|Process\.monitor|:erlang\.monitor(?:_node)?)$/;
 
 export function restartOf(module: ModuleDef): string | undefined {
   const spec = findFunction(module, 'child_spec', 1);
@@ -22,7 +22,7 @@ export function restartOf(module: ModuleDef): string | undefined {
 }
 
 /** Traces a value to the modules and atoms that name a child or a supervisor. A result of `which_children` gives `all`. */
-const names = defineFlow<string>('names of children', {
+const childNameFlow = defineFlow<string>('names of children', {
   from(file, e) {
     if (e.kind !== 'call') return (e.kind === 'alias' || e.kind === 'atom') && constantOf(file, e);
     return e.name === 'which_children' ? 'all' : e.name === 'child_spec' && e.module !== 'Supervisor' && e.module;
@@ -30,9 +30,9 @@ const names = defineFlow<string>('names of children', {
 });
 
 const restartsIn = (file: FileFacts) =>
-  callsTo(file, [...restarting, ...starting]).flatMap((call) => {
+  callsTo(file, [...restartChildFunctions, ...startChildFunctions]).flatMap((call) => {
     const site = callSiteOf(file, call);
-    return site ? { within: site.function.module, key: keyOf(site.function), at: site.at, args: call.args.map(({ id }) => id) } : [];
+    return site ? { within: site.function.module, key: summaryKeyOf(site.function), at: site.at, args: call.args.map(({ id }) => id) } : [];
   });
 
 /** The `id:` of each child specification, with its module. */
@@ -48,7 +48,7 @@ const supervisorsIn = (file: FileFacts) =>
 /** Whether a process that reacts to messages, such as node events or a timer, restarts the module's child. */
 export function isRestartedElsewhere(project: ProjectFacts, module: string): boolean {
   const { code } = project;
-  const namesAt = (path: string, id: number): readonly string[] => names.at(code, path, id, [everything]).map(({ found }) => found);
+  const namesAt = (path: string, id: number): readonly string[] => childNameFlow.at(code, path, id, [everything]).map(({ found }) => found);
   const places = project.children.get(module) ?? [];
   const options = code.moduleNamed(module)?.uses.map((use) => use.options) ?? [];
   const specs = [...code.gatherAt(module, childIdsIn), ...places.flatMap(({ path }) => code.gatherIn(path, childIdsIn))];
@@ -60,11 +60,11 @@ export function isRestartedElsewhere(project: ProjectFacts, module: string): boo
   const isTemporary = options.some(({ restart }) => restart === ':temporary');
   const reacts = ({ function: fn }: CallSite): true | undefined =>
     /\.handle_(?:info|event)\//.test(fn.callback ?? '') ||
-    code.functionsOf(fn.module).some(({ steps, callback }) => !callback && steps.some(({ calls }) => watching.test(calls))) ||
+    code.functionsOf(fn.module).some(({ steps, callback }) => !callback && steps.some(({ calls }) => monitorCallPattern.test(calls))) ||
     undefined;
 
   return code.gather([/start_child\b/], restartsIn).some(({ within, key, at, args }) => {
-    const fn = code.functionsOf(within).find((each) => keyOf(each) === key);
+    const fn = code.functionsOf(within).find((each) => summaryKeyOf(each) === key);
     if (!fn?.steps[at] || (isTemporary && fn.steps[at].calls.endsWith('restart_child'))) return false;
     const site = { function: fn, at };
     const [supervisor = [], child = []] = args.map((id) => namesAt(fn.path, id));
@@ -72,6 +72,6 @@ export function isRestartedElsewhere(project: ProjectFacts, module: string): boo
     if (!isAnyChild && !child.some((name) => ids.includes(name))) return false;
     // A helper may restart several children, so only the callers that pass this one count.
     const passing = callersOf(code, site).filter((caller) => stepAt(caller).args.some(({ constant = '' }) => ids.includes(constant)));
-    return (passing.length > 0 ? passing : [site]).some((way) => someWayTo(code, way, reacts));
+    return (passing.length > 0 ? passing : [site]).some((way) => findOnSomeCallPath(code, way, reacts));
   });
 }

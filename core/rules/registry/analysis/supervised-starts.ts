@@ -1,48 +1,48 @@
 /** Determines how a process with a cluster-wide name is started: on every node, or on demand. */
 
 import { roleOf } from '../../../analysis/sources/file-role';
-import { described, perModule } from '../../../analysis/summaries/descriptions';
+import { lookUpDescription, perModule } from '../../../analysis/summaries/descriptions';
 import { codeAround } from '../../../analysis/summaries/project-code';
-import { calledFunction, definitionOf, ingredientsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { calledFunction, definitionOf, dependenciesInFileOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../../analysis/values/evaluation/evaluate';
 import { atomsIn, callsIn, callsTo, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import { type Call, isAtom } from '../../../elixir/ir';
-import { singletons } from '../../../libraries/functions';
-import { childrenIn, supervising } from '../../../project/children';
+import { singletonModules } from '../../../libraries/functions';
+import { childListFunctions, childrenIn } from '../../../project/children';
 import { type StartedChild, startedOnDemand } from '../../../project/on-demand';
 import type { ChildPlace, ProjectFacts } from '../../../project/project';
-import { answerWhenTaken } from '../../../project/usage/already-started';
-import { isSharedName, lookupOf, placeOfClusterName } from '../../../project/usage/cluster-names';
+import { resultWhenNameTaken } from '../../../project/usage/already-started';
+import { lookupOf, nameSharingOf, placeOfClusterName } from '../../../project/usage/cluster-names';
 import { contains, type Range } from '../../../text/positions';
 import { restartOf } from './restarted-children';
 
 /** The places at which supervisors start the module on every node. */
 export function staticChildren(project: ProjectFacts, module: string): readonly ChildPlace[] {
-  return (project.children.get(module) ?? []).filter((place) => roleOf(place.path) !== 'test' && !isWrapped(project, place));
+  return (project.children.get(module) ?? []).filter((place) => roleOf(place.path) !== 'test' && !isUnderSingleton(project, place));
 }
 
 /** Whether the child, or one of the supervisors above it, runs on one node of the cluster. */
-function isWrapped(project: ProjectFacts, place: ChildPlace, hops = 3): boolean {
-  const wrapped = singletons.flatMap((name) => project.children.get(name) ?? []);
+function isUnderSingleton(project: ProjectFacts, place: ChildPlace, hops = 3): boolean {
+  const wrapped = singletonModules.flatMap((name) => project.children.get(name) ?? []);
   if (wrapped.some((w) => w.path === place.path && contains(w.range, place.range))) return true;
   const above = place.supervisor && hops > 0 ? (project.children.get(place.supervisor) ?? []) : [];
-  return above.length > 0 && above.every((each) => isWrapped(project, each, hops - 1));
+  return above.length > 0 && above.every((each) => isUnderSingleton(project, each, hops - 1));
 }
 
 /** Returns the offsets of child specs that are templates of a `:simple_one_for_one` supervisor, and so are not started at boot. */
 export const templatesIn = (file: FileFacts): readonly number[] =>
-  callsTo(file, supervising)
+  callsTo(file, childListFunctions)
     .filter(({ args }) => constantOf(file, optionsIn(file, args[1]).get('strategy')) === ':simple_one_for_one')
-    .flatMap(({ args: [children] }) => (children ? ingredientsOf(file, children).map(({ range }) => range.start) : []));
+    .flatMap(({ args: [children] }) => (children ? dependenciesInFileOf(file, children).map(({ range }) => range.start) : []));
 
 /** Returns the offsets of child specs whose argument is the same on every node. */
-export const givenTheSameIn = (file: FileFacts) =>
+export const childrenWithSharedArgumentIn = (file: FileFacts) =>
   childrenIn(file)
     .flatMap(({ range }) => exprsAt(file, range))
-    .flatMap((e) => (e.kind === 'tuple' && e.items[1] && isSharedName(file, e.items[1]) === 'same' ? e.range.start : []));
+    .flatMap((e) => (e.kind === 'tuple' && e.items[1] && nameSharingOf(file, e.items[1]) === 'same' ? e.range.start : []));
 
 /** Counts the children with a cluster-wide name under the supervisors of `places`. */
-export function singletonsBeside(file: FileFacts, places: readonly ChildPlace[], project: ProjectFacts | undefined): number {
+export function countSiblingSingletons(file: FileFacts, places: readonly ChildPlace[], project: ProjectFacts | undefined): number {
   const isBeside = (other: ChildPlace) => places.some(({ supervisor }) => supervisor === other.supervisor);
   return [...(project?.children ?? [])].filter(
     ([child, at]) => project && at.some(isBeside) && placeOfClusterName(file, project.code, child),
@@ -50,7 +50,7 @@ export function singletonsBeside(file: FileFacts, places: readonly ChildPlace[],
 }
 
 /** Finds an on-demand start of the module whose supervisor would restart the process after it loses a name conflict. */
-export function onDemand(
+export function findRestartedOnDemandChild(
   file: FileFacts,
   module: string,
   registry: string,
@@ -58,7 +58,7 @@ export function onDemand(
   project: ProjectFacts | undefined,
 ): StartedChild | undefined {
   const code = codeAround(file, project);
-  const { restart, trapsExits, takesConflict } = described(file, code, module, serversIn) ?? {};
+  const { restart, trapsExits, takesConflict } = lookUpDescription(file, code, module, serversIn) ?? {};
   const started = startedOnDemand(code).filter((child) => child.module === module);
   // If the process traps exits, Horde's conflict signal is only a message. The process keeps running, or stops with a reason that restarts
   // only a permanent child.
@@ -67,7 +67,11 @@ export function onDemand(
     const mode = child.restart ?? restart;
     if (mode === 'temporary' || (isTold && (mode === 'transient' || !takesConflict))) return false;
     // Without Horde, a generated per-process name is started only once, unless the code itself expects a duplicate.
-    return child.isTakenOver || shared === 'same' || code.gatherIn(child.path, expectingIn).some((range) => contains(range, child.range));
+    return (
+      child.isTakenOver ||
+      shared === 'same' ||
+      code.gatherIn(child.path, clausesExpectingDuplicateIn).some((range) => contains(range, child.range))
+    );
   });
 }
 
@@ -76,14 +80,14 @@ export const serversIn = (file: FileFacts) =>
     restart: restartOf(module),
     trapsExits: atomsIn(module, file).has('trap_exit'),
     takesConflict: atomsIn(module, file).has('name_conflict'),
-    failsIfTaken: callsIn(file, module).some((call) => call.name === 'start_link' && answerWhenTaken(file, call)?.kind === 'error'),
+    failsIfTaken: callsIn(file, module).some((call) => call.name === 'start_link' && resultWhenNameTaken(file, call)?.kind === 'error'),
     passesName: startsWithGivenName(file, module).length > 0,
   }));
 
 /**
  * Returns the ranges of clauses that expect the process to be running already (a lookup or `:already_started`), and of their local callees.
  */
-function expectingIn(file: FileFacts): readonly Range[] {
+function clausesExpectingDuplicateIn(file: FileFacts): readonly Range[] {
   const signs = file.exprs.filter((e) => isAtom(e, 'already_started') || (e.kind === 'call' && lookupOf(file, e)));
   const clauses = [...new Set(signs.flatMap((e) => functionClauseOf(file, e) ?? []))];
   const called = clauses.flatMap((clause) => callsIn(file, clause)).flatMap((call) => calledFunction(file, call)?.clauses ?? []);

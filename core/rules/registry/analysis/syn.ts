@@ -12,38 +12,40 @@ import {
 } from '../../../analysis/values/data-flow';
 import { type FileFacts, type FunctionClause, type FunctionDef, findFunction, functionClauseOf } from '../../../elixir/facts';
 import { type Call, callsBelow, conditionOf, type Expr } from '../../../elixir/ir';
-import { servers } from '../../../libraries/functions';
+import { genServerLikeModules } from '../../../libraries/functions';
 
 export function conflictResolvers(file: FileFacts): readonly FunctionDef[] {
   return file.modules.flatMap((module) => findFunction(module, 'resolve_registry_conflict', 4) ?? []);
 }
 
 /** A call that stops a process. `contained` means that it is inside a `catch` or a closure, so its failure need not crash the resolver. */
-export interface Ending {
+export interface ProcessStop {
   readonly call: Call;
   readonly contained: boolean;
 }
 
 /** Matches functions that stop a process and raise if it is already gone. `exit/2` only sends a signal. */
-const stops = new RegExp(String.raw`^(?:${servers.join('|')}|(?:Dynamic)?Supervisor|Agent|:gen_statem|:proc_lib)\.stop$|^:sys\.terminate$`);
+const raisingStopPattern = new RegExp(
+  String.raw`^(?:${genServerLikeModules.join('|')}|(?:Dynamic)?Supervisor|Agent|:gen_statem|:proc_lib)\.stop$|^:sys\.terminate$`,
+);
 
-export const raisesWhenGone = (call: Call): boolean => stops.test(`${call.module}.${call.name}`);
+export const raisesWhenGone = (call: Call): boolean => raisingStopPattern.test(`${call.module}.${call.name}`);
 
 /** Returns the process-stopping calls, in the clause or its local callees, that are under no `node` condition and so run on both nodes. */
-export function endingsOnEveryNode(file: FileFacts, { clause }: FunctionClause): readonly Ending[] {
-  const open = exprsRunBy(file, [clause], (e) => asksForNode(e) || e.kind === 'fn' || (e.kind === 'try' && e.catch.length > 0));
-  const calls = exprsRunBy(file, [clause], asksForNode).filter((e) => e.kind === 'call');
+export function stopsOnEveryNode(file: FileFacts, { clause }: FunctionClause): readonly ProcessStop[] {
+  const open = exprsRunBy(file, [clause], (e) => hasNodeCondition(e) || e.kind === 'fn' || (e.kind === 'try' && e.catch.length > 0));
+  const calls = exprsRunBy(file, [clause], hasNodeCondition).filter((e) => e.kind === 'call');
   const isExit = ({ module = '', name, args }: Call) => name === 'exit' && args.length === 2 && /^(?:Process|:erlang)$/.test(module);
   return calls.filter((call) => isExit(call) || raisesWhenGone(call)).map((call) => ({ call, contained: !open.includes(call) }));
 }
 
-function asksForNode(e: Expr): boolean {
+function hasNodeCondition(e: Expr): boolean {
   const asked = e.kind === 'clause' ? e.guard : conditionOf(e);
   return asked !== undefined && callsBelow(asked).some((part) => part.name === 'node');
 }
 
 /** Returns every expression that affects which pid the clause returns: its inputs and enclosing conditions, also in local callees. */
-export function decidingOf(file: FileFacts, clause: FunctionClause): ReadonlySet<Expr> {
+export function exprsDecidingResult(file: FileFacts, clause: FunctionClause): ReadonlySet<Expr> {
   return reachedFrom(resultsOf(clause.clause.body), (at) => {
     const clauses = at.kind === 'fn' ? at.clauses : clausesCalledBy(file, at);
     const answers = clauses.flatMap((each) => [...resultsOf(each.body), ...(each.guard ? [each.guard] : [])]);
@@ -52,7 +54,7 @@ export function decidingOf(file: FileFacts, clause: FunctionClause): ReadonlySet
 }
 
 /** Returns the clause's possible results, resolving variables and branches within the clause. */
-export function answersOf(file: FileFacts, clause: FunctionClause): ReadonlySet<Expr> {
+export function possibleResultsOf(file: FileFacts, clause: FunctionClause): ReadonlySet<Expr> {
   return reachedFrom(resultsOf(clause.clause.body), (at) => {
     const source = bindingOf(file, at)?.source;
     return source?.from === 'value' && functionClauseOf(file, source.expr) === clause ? resultsOf(source.expr) : [];

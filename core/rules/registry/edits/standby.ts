@@ -1,12 +1,12 @@
 /** Edits that make a singleton's `start_link` start a standby task when another node holds the name. */
 
-import { alreadyStarted } from '../../../analysis/solver/outcomes';
+import { alreadyStartedResult } from '../../../analysis/solver/outcomes';
 import { perModule } from '../../../analysis/summaries/descriptions';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { ancestorsOf, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggestTemplate } from '../../../lint/edits/code';
+import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
@@ -37,7 +37,7 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
         {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(${tabStop('1_000')})
       end
     end`;
-  const edits = whenTaken(file, start, result, (pid) => `Task.start_link(fn -> ${name}(${pid}) end)`);
+  const edits = alreadyStartedEdits(file, start, result, (pid) => `Task.start_link(fn -> ${name}(${pid}) end)`);
   // By default a supervisor gives up after three restarts, and a node that goes down takes all its singletons with it.
   const limit = singletons > 3 ? ` Raise the supervisor’s \`max_restarts\` above ${singletons}.` : '';
   const caveat = `Use it only if a supervisor starts this process on several nodes.${limit}`;
@@ -48,11 +48,11 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
   );
 }
 
-function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: string) => string): Edits {
+function alreadyStartedEdits(file: FileFacts, start: Call, result: Expr, codeFor: (pid: string) => string): Edits {
   const added = `{:error, {:already_started, pid}} -> ${codeFor('pid')}`;
-  if (result === start) return [aroundStart(file, start, added)];
+  if (result === start) return [addClauseForStart(file, start, added)];
   const clause = [...ancestorsOf(file, result)].find(
-    (e): e is Clause => e.kind === 'clause' && mayMatch(e.patterns[0], alreadyStarted.shape),
+    (e): e is Clause => e.kind === 'clause' && mayMatch(e.patterns[0], alreadyStartedResult.shape),
   );
   const holder = clause && parentOf(file, clause);
   if (!clause || !holder) return [undefined];
@@ -72,7 +72,7 @@ function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: st
 }
 
 /** Adds `clause` for a start whose result is returned directly, or matched by `case`, `=` or `with`. */
-function aroundStart(file: FileFacts, start: Call, clause: string): TextEdit | undefined {
+function addClauseForStart(file: FileFacts, start: Call, clause: string): TextEdit | undefined {
   const parent = parentOf(file, start);
   if (parent?.kind === 'case') return addCaseClause(file, parent, clause);
   if (parent?.kind === 'match' && parent.pattern.kind === 'variable') return undefined;
@@ -83,7 +83,7 @@ function aroundStart(file: FileFacts, start: Call, clause: string): TextEdit | u
   if (parent.kind === 'arrow' && (!isOnlyStep || parent.guard || losesComment(file, whole.range, [whole.body.range]))) return undefined;
   const rest = isOnlyStep ? { range: whole.range, code: codeOf(file, whole.body.range) } : restOfBlock(file, parent);
   if (!rest.code) return undefined;
-  const success = clauseOf(codeOf(file, parent.pattern.range), rest.code);
+  const success = clauseCode(codeOf(file, parent.pattern.range), rest.code);
   return replaceCode(file, rest.range, caseOn(file, start, [success, clause, 'other -> other']));
 }
 

@@ -2,11 +2,11 @@
 
 import { branchesFor, endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isInCapture, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, calledName, callsBelow, type Expr, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
+import { type Call, calledName, callsBelow, containsKind, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, indented, replaceCode, suggestFix, suggestToLab } from '../../../lint/edits/code';
+import { clauseCode, codeOf, indented, replaceCode, suggestFix, suggestToLab } from '../../../lint/edits/code';
 import { retryOf } from '../../../lint/edits/retries';
-import { sectionOf, wrap } from '../../../lint/edits/sections';
+import { sectionOf, wrapSection } from '../../../lint/edits/sections';
 import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { starterOf } from '../../../project/usage/cluster-names';
@@ -21,7 +21,7 @@ export interface Race {
 
 export function startRaceSuggestions(file: FileFacts, race: Race): readonly Suggestion[] {
   const found = race.registration ? stopLoser(file, race, race.registration) : acceptAlreadyStarted(file, race);
-  return found.length > 0 ? found : underLock(file, race);
+  return found.length > 0 ? found : suggestStartUnderLock(file, race);
 }
 
 /** Whether the code after the start makes a call that the "found" branch does not. The loser of the race would repeat that setup. */
@@ -40,19 +40,19 @@ function acceptAlreadyStarted(file: FileFacts, race: Race): readonly Suggestion[
   const pid = pattern?.kind === 'tuple' && tagOf(pattern) === 'ok' && pattern.items.length === 2 ? pattern.items[1] : undefined;
   if (!parent || !pattern || pid?.kind !== 'variable') return [];
   const following = success ? statementsOf(success.body) : statementsAfter(file, parent);
-  const offer = setsUpProcess(file, race, following) ? suggestToLab : suggestFix;
+  const suggest = setsUpProcess(file, race, following) ? suggestToLab : suggestFix;
   const taken = (name: string) => `{:error, {:already_started, ${name}}}`;
   if (parent.kind === 'case' && success)
-    return offer(title, addCaseClause(file, parent, codeOf(file, success.range, [replace(pattern.range, taken(pid.name))]).trimEnd(), 1));
+    return suggest(title, addCaseClause(file, parent, codeOf(file, success.range, [replace(pattern.range, taken(pid.name))]).trimEnd(), 1));
   if (statementOf(file, parent) !== parent) return [];
   const [after, rest] = [statementsAfter(file, parent), restOfBlock(file, parent)];
-  const both = (body: string, name = pid.name) => caseOn(file, start, [clauseOf(`{:ok, ${name}}`, body), clauseOf(taken(name), body)]);
-  if (after.length === 0) return offer(title, replaceCode(file, parent.range, both('{:ok, pid}', 'pid')));
-  const isOnlyReturned = !rest.code.includes('\n') && !after.some((e) => hasPart(e, 'call'));
-  if (isOnlyReturned) return offer(title, replaceCode(file, rest.range, both(rest.code)));
-  if (pid.name.startsWith('_')) return offer(title, replaceCode(file, parent.range, both(':ok')));
+  const both = (body: string, name = pid.name) => caseOn(file, start, [clauseCode(`{:ok, ${name}}`, body), clauseCode(taken(name), body)]);
+  if (after.length === 0) return suggest(title, replaceCode(file, parent.range, both('{:ok, pid}', 'pid')));
+  const isOnlyReturned = !rest.code.includes('\n') && !after.some((e) => containsKind(e, 'call'));
+  if (isOnlyReturned) return suggest(title, replaceCode(file, rest.range, both(rest.code)));
+  if (pid.name.startsWith('_')) return suggest(title, replaceCode(file, parent.range, both(':ok')));
   const code = both(pid.name);
-  return code.startsWith('case') ? offer(title, replaceCode(file, parent.range, `${pid.name} = ${code}`)) : [];
+  return code.startsWith('case') ? suggest(title, replaceCode(file, parent.range, `${pid.name} = ${code}`)) : [];
 }
 
 /** Stops the process that did not get the name, and runs the function again, which now finds the other one. */
@@ -65,7 +65,7 @@ function stopLoser(file: FileFacts, { lookup, start }: Race, registration: Call)
   if (!stop || !retry || first !== statementOf(file, lookup) || !isWholeOf(statement, registration)) return [];
   const rest = restOfBlock(file, statement);
   const lost = `# Another caller was faster: use its process.\n${stop}\n${retry}`;
-  const code = caseOn(file, registration, [clauseOf(':yes', rest.code || ':yes'), clauseOf(':no', lost)]);
+  const code = caseOn(file, registration, [clauseCode(':yes', rest.code || ':yes'), clauseCode(':no', lost)]);
   return suggestFix('Stop the new process if the name is taken', replaceCode(file, rest.range, code));
 }
 
@@ -82,10 +82,10 @@ function stopCodeFor(file: FileFacts, start: Call | undefined, pid: string): str
  * Wraps the lookup and the start in a lock. Only for `:global`: other registries may not have replicated the name when the lock is
  * released.
  */
-function underLock(file: FileFacts, { lookup, start }: Race): readonly Suggestion[] {
+function suggestStartUnderLock(file: FileFacts, { lookup, start }: Race): readonly Suggestion[] {
   const name = textOf(file, lookup.callee) === ':global.whereis_name' ? lookup.args[0] : undefined;
   const section = sectionOf(file, [lookup, start]);
   if (!name || !section || isInCapture(file, lookup)) return [];
   const locked = (body: string) => `:global.trans({{:start, ${codeOf(file, name.range)}}, self()}, fn ->\n  ${indented(body, '  ')}\nend)`;
-  return suggestToLab('Look it up and start it under a cluster-wide lock', wrap(file, section, locked));
+  return suggestToLab('Look it up and start it under a cluster-wide lock', wrapSection(file, section, locked));
 }

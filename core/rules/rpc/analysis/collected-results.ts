@@ -3,8 +3,8 @@
  */
 
 import { type Holder, traceForward, type Use } from '../../../analysis/values/flow/forward';
-import { each, type Part as Held, type Selectors } from '../../../analysis/values/flow/parts';
-import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, onceFor, type Part, parentOf, textOf } from '../../../elixir/facts';
+import { type Part as Held, type Selectors, withPath } from '../../../analysis/values/flow/parts';
+import { ancestorsOf, type CodeUnit, exprsIn, type FileFacts, functionClauseOf, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, isEnumeration } from '../../../elixir/ir';
 
 export interface Misuse {
@@ -14,11 +14,11 @@ export interface Misuse {
   readonly over?: { readonly call: Call; readonly layers: Selectors } | undefined;
 }
 
-const testing = /^Enum\.(?:all\?|any\?|count|filter|reject|find|split_with)$/;
-const adding = /^(?:Enum\.(?:sum|product|concat|join)|:lists\.(?:sum|append))$/;
+const truthTestCallPattern = /^Enum\.(?:all\?|any\?|count|filter|reject|find|split_with)$/;
+const aggregateCallPattern = /^(?:Enum\.(?:sum|product|concat|join)|:lists\.(?:sum|append))$/;
 
 /** Whether a function names `:badrpc`. */
-export const namesBadrpc = onceFor((about: Part | FileFacts, file: FileFacts) => exprsIn(file, about).some((e) => isAtom(e, 'badrpc')));
+export const namesBadrpc = onceFor((about: CodeUnit | FileFacts, file: FileFacts) => exprsIn(file, about).some((e) => isAtom(e, 'badrpc')));
 
 /**
  * Finds a use that mishandles `{:badrpc, _}`. `takesApart` tests whether an expression raises on a tuple operand. Returns undefined if any
@@ -37,8 +37,8 @@ export function misuseOf(file: FileFacts, results: readonly Expr[], takesApart: 
   const stopAt = (_: FileFacts, by: Expr, { path }: Holder) =>
     isChecking(by) ||
     (by.kind === 'call' &&
-      (effectOf(file, by, path) !== undefined || (path[0] === 'item' && testing.test(calledName(by)) && by.args.length > 1)));
-  const { sinks, open, isCut } = traceForward(file, { stopAt, to }, each(results, []));
+      (effectOf(file, by, path) !== undefined || (path[0] === 'item' && truthTestCallPattern.test(calledName(by)) && by.args.length > 1)));
+  const { sinks, open, isCut } = traceForward(file, { stopAt, to }, withPath(results, []));
   const misuse = open.length > 0 || isCut ? undefined : sinks.find(({ at }) => !isRescued(file, at.by));
   return misuse && { effect: misuse.found, by: misuse.at.by, over: lastCollection(file, misuse.at) };
 }
@@ -51,12 +51,12 @@ function effectOf(file: FileFacts, call: Call, path: Selectors): Misuse['effect'
   const [name, fun] = [calledName(call), call.args.at(-1)];
   if (path.join() === 'result') {
     if (/\.(?:flat_map|sum_by|map_join)$/.test(name) && isEnumeration(call)) return 'raises';
-    return testing.test(name) ? 'is truthy' : undefined;
+    return truthTestCallPattern.test(name) ? 'is truthy' : undefined;
   }
   if (path[0] === 'item' && fun?.kind === 'capture' && calledName(fun) === 'Task.await') return [[call, path]];
   if (path.join() !== 'item') return undefined;
   const combines = fun && /^&\(?(?:\w+\.)?(?:[-+*]|\+\+|merge|union|length)\/[12]\)?$/.test(textOf(file, fun.range));
-  if (combines || adding.test(name)) return 'raises';
+  if (combines || aggregateCallPattern.test(name)) return 'raises';
   if (call.args.length > 1) return undefined;
   return name === 'Enum.max' ? 'is the largest' : /^Enum\.(?:all|any)\?$/.test(name) ? 'is truthy' : undefined;
 }

@@ -2,26 +2,26 @@
 
 import { defineFlow } from '../../../analysis/solver/flow';
 import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
-import { each } from '../../../analysis/values/flow/parts';
+import { withPath } from '../../../analysis/values/flow/parts';
 import { tagIn } from '../../../analysis/values/flow/places';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
 import { libraryFunctions } from '../../../libraries/functions';
-import { lookupOf, tellsNodesApart } from '../../../project/usage/cluster-names';
+import { checksNodeOfPid, lookupOf } from '../../../project/usage/cluster-names';
 
 /**
  * Traces a pid back to a cluster-wide lookup, and gives the lookup's module. Stops at functions that check a pid's node, which are assumed
  * to pass on only usable pids.
  */
-export const foundProcesses = defineFlow<string>('processes of any node', {
+export const clusterLookupFlow = defineFlow<string>('processes of any node', {
   crosses: ['result', 'caller', 'argument'],
-  stopAt: (file, e) => functionClauseOf(file, e) !== undefined && tellsNodesApart(file, e),
-  from: (file, e) => e.kind === 'call' && isSearch(file, e) && e.module,
+  stopAt: (file, e) => functionClauseOf(file, e) !== undefined && checksNodeOfPid(file, e),
+  from: (file, e) => e.kind === 'call' && mayReturnRemotePids(file, e) && e.module,
   beyond: (_file, { at: { e } }) =>
-    e.kind === 'call' && /^(?:Enum|Stream|List|Keyword|Map)$/.test(e.module ?? '') ? each([e.args[0]], []) : undefined,
+    e.kind === 'call' && /^(?:Enum|Stream|List|Keyword|Map)$/.test(e.module ?? '') ? withPath([e.args[0]], []) : undefined,
 });
 
-function isSearch(file: FileFacts, call: Call): boolean {
+function mayReturnRemotePids(file: FileFacts, call: Call): boolean {
   const { does, remoteWith, remotePids } = libraryFunctions.get(calledName(call)) ?? {};
   if (remoteWith ? call.args.some((arg) => isAtom(arg, remoteWith)) : does === 'finds processes') return true;
   // `Process.get(:"$callers")` lists the processes that started a task, which may be remote.
@@ -31,7 +31,7 @@ function isSearch(file: FileFacts, call: Call): boolean {
 /**
  * Traces a value back to part of a message for `handle_call`, `handle_cast` or `handle_info`. Excludes runtime messages such as `:DOWN`.
  */
-const messages: Flow<true> = {
+const receivedMessageFlow: Flow<true> = {
   from(file, e, path) {
     const { owner, index = 0 } = parameterAt(file, e) ?? {};
     if (!owner || path.length === 0 || /^[A-Z]+$/.test(tagIn(owner.clause.patterns[0]))) return false;
@@ -40,4 +40,4 @@ const messages: Flow<true> = {
 };
 
 /** Whether the value comes from a received message, directly or through the state or an ETS table. */
-export const isSentProcess = (file: FileFacts, e: Expr): boolean => traceBack(file, messages, [[e, []]]).sources.length > 0;
+export const comesFromMessage = (file: FileFacts, e: Expr): boolean => traceBack(file, receivedMessageFlow, [[e, []]]).sources.length > 0;

@@ -1,23 +1,23 @@
 /** Handles the failure of `:rpc.call` before its result is used, and repairs a `{:badrpc, _}` clause for `:erpc.call`. */
 
-import { runnersOf } from '../../../analysis/calls/call-graph';
+import { enclosingRunnersOf } from '../../../analysis/calls/call-graph';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { clauseMatches, mayMatch } from '../../../analysis/values/pattern-matching';
 import { isLastStatement, statementOf, statementsAfter, usesOfValue } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Case, calledName, type Expr, hasPart, tupleItems } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Case, calledName, containsKind, type Expr, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
+import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { passedThrough, wrappedIn } from '../../../lint/edits/pipes';
+import { wrapArgumentInCall, wrapInCall } from '../../../lint/edits/pipes';
 import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 import type { Misuse } from '../analysis/collected-results';
-import { constantResultOf, type Failure, failureIn, failureOf, runsFirst, skippedNodeOf } from './failure-flow';
+import { canHoistCall, constantResultOf, type FailureBranch, failureIn, failureInNodeLoop, failureOf } from './failure-flow';
 
 const failureHead = (call: Call, reason: string): string =>
   call.module === ':rpc' ? `{:badrpc, ${reason}}` : `{tag, ${reason}} when tag in [:badrpc, :badtcp]`;
@@ -25,7 +25,12 @@ const failureHead = (call: Call, reason: string): string =>
 const logOf = (reason: string): string => `Logger.error("Remote call failed: #{inspect(${reason})}")`;
 
 /** Builds the "Handle {:badrpc, reason}" suggestion. `build` returns the edit that inserts the new clause. */
-function handling(file: FileFacts, call: Call, failure: Failure | undefined, build: (clause: string) => TextEdit | undefined) {
+function suggestBadrpcClause(
+  file: FileFacts,
+  call: Call,
+  failure: FailureBranch | undefined,
+  build: (clause: string) => TextEdit | undefined,
+) {
   const reason = freshName(file, call, 'reason');
   if (!failure) return [];
   const isPassedOn = failure.code === tabStop(`{:error, ${reason}}`) && !failure.caveat;
@@ -34,7 +39,7 @@ function handling(file: FileFacts, call: Call, failure: Failure | undefined, bui
     { title: 'Handle {:badrpc, reason}', caveat: failure.caveat },
     ...(isPassedOn ? [] : requireLogger(file, moduleOf(file, call))),
     ...failure.edits,
-    build(clauseOf(failureHead(call, reason), body)),
+    build(clauseCode(failureHead(call, reason), body)),
   );
 }
 
@@ -45,21 +50,22 @@ export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: 
   // A clause that raises for an error shows that the caller must not go on.
   if (miss && resultsOf(miss.body).every((e) => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e)))) return [];
   const isLast = isLastStatement(file, branching);
-  const own = failureIn(file, branching, reason, project) ?? (isLast ? skippedNodeOf(file, call, branching, reason, project) : undefined);
+  const own =
+    failureIn(file, branching, reason, project) ?? (isLast ? failureInNodeLoop(file, call, branching, reason, project) : undefined);
   const code = own && !own.caveat ? undefined : constantResultOf(file, miss);
   const failure = code ? { code: tabStop(code), edits: [], caveat: 'A node that is down then looks like a miss.' } : own;
   const open = branching.clauses.findIndex((clause) => clauseMatches(clause, ['badrpc', undefined]) !== false);
-  return handling(file, call, failure, (clause) => addCaseClause(file, branching, clause, open < 0 ? undefined : open));
+  return suggestBadrpcClause(file, call, failure, (clause) => addCaseClause(file, branching, clause, open < 0 ? undefined : open));
 }
 
 /** Suggests wrapping the call in a `case`, so that the rest of the block runs only on success. */
 export function checkedCallSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const [statement, reason] = [statementOf(file, call), freshName(file, call, 'reason')];
-  if (!runsFirst(file, call, statement)) return [];
+  if (!canHoistCall(file, call, statement)) return [];
   // A final `:ok = call` is an assertion that the code after the loop relies on, so a failed node must not be skipped.
   const isAssertion =
-    statement.kind === 'match' && !hasPart(statement.pattern, 'variable') && statementsAfter(file, statement).length === 0;
-  const skipped = isAssertion ? undefined : skippedNodeOf(file, call, statement, reason, project);
+    statement.kind === 'match' && !containsKind(statement.pattern, 'variable') && statementsAfter(file, statement).length === 0;
+  const skipped = isAssertion ? undefined : failureInNodeLoop(file, call, statement, reason, project);
   const failure = skipped ?? failureOf(file, statement, reason, project);
 
   const [rest, parent] = [restOfBlock(file, statement), parentOf(file, call)];
@@ -68,12 +74,12 @@ export function checkedCallSuggestions(file: FileFacts, call: Call, project: Pro
   const pattern = statement.kind === 'match' && statement.value === call ? statement.pattern : undefined;
   const head = pattern && codeOf(file, pattern.range);
   const success = !head
-    ? clauseOf(name, codeOf(file, rest.range, [replace((bound ?? call).range, name)]))
+    ? clauseCode(name, codeOf(file, rest.range, [replace((bound ?? call).range, name)]))
     : rest.code || bound || pattern.kind === 'atom'
-      ? clauseOf(head, rest.code || head)
-      : clauseOf(`${head} = ${name}`, name);
+      ? clauseCode(head, rest.code || head)
+      : clauseCode(`${head} = ${name}`, name);
   const isOpen = mayMatch(pattern, ['badrpc', undefined]);
-  return handling(file, call, failure, (clause) =>
+  return suggestBadrpcClause(file, call, failure, (clause) =>
     replaceCode(file, rest.range, caseOn(file, call, isOpen ? [clause, success] : [success, clause])),
   );
 }
@@ -118,10 +124,10 @@ export function fallbackSuggestions(file: FileFacts, call: Call, fallback: 'nil'
 
     defp ${name}(result, _fallback), do: result`;
   const added = isThere ? [] : [...requireLogger(file, moduleOf(file, call)), addFunction(file, call, helper)];
-  return suggestTemplate(`Log a failed call and take it for ${fallback}`, wrappedIn(file, call, name, tabStop(fallback)), ...added);
+  return suggestTemplate(`Log a failed call and take it for ${fallback}`, wrapInCall(file, call, name, tabStop(fallback)), ...added);
 }
 
-const leaveOut = { title: 'Leave out the nodes that fail', caveat: 'While a node is down, the result covers only the others.' };
+const skipFailedNodesLabel = { title: 'Leave out the nodes that fail', caveat: 'While a node is down, the result covers only the others.' };
 
 /** Drops the failures from the collected results before they are used. */
 export function skippedFailureSuggestions(file: FileFacts, call: Call, { over, by }: Misuse): readonly Suggestion[] {
@@ -131,7 +137,7 @@ export function skippedFailureSuggestions(file: FileFacts, call: Call, { over, b
     const [index, length = 0] = layer.split(/[/:]/).map(Number);
     return `{${Array.from({ length }, (_, at) => (at === index ? inside : '_')).join(', ')}}`;
   }, '{:badrpc, _}');
-  return suggestTemplate(leaveOut, passedThrough(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`));
+  return suggestTemplate(skipFailedNodesLabel, wrapArgumentInCall(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`));
 }
 
 /**
@@ -141,12 +147,12 @@ export function skippedFailureSuggestions(file: FileFacts, call: Call, { over, b
 export function failedResultsSuggestions(file: FileFacts, use: Expr): readonly Suggestion[] {
   const by = parentOf(file, use);
   if (by?.kind !== 'call' || !/^(?:sum|concat|join)$/.test(by.name) || isInCapture(file, by)) return [];
-  return suggestTemplate(leaveOut, passedThrough(file, by, 0, 'Enum.reject', '&match?({:badrpc, _}, &1)'));
+  return suggestTemplate(skipFailedNodesLabel, wrapArgumentInCall(file, by, 0, 'Enum.reject', '&match?({:badrpc, _}, &1)'));
 }
 
 /** Returns suggestions for a `{:badrpc, _}` pattern on the result of `:erpc.call`. */
 export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): readonly Suggestion[] {
-  const isCaught = runnersOf(file, call).some((runner) => runner === 'catch' || runner === 'rescue');
+  const isCaught = enclosingRunnersOf(file, call).some((runner) => runner === 'catch' || runner === 'rescue');
   const canSwitch = textOf(file, call.callee) === ':erpc.call' && call.args.length >= 4 && !isCaught;
   const switched = canSwitch ? suggestFix('Use :rpc.call, which returns {:badrpc, reason}', replace(call.callee, ':rpc.call')) : [];
   const branching = parentOf(file, call);

@@ -7,7 +7,7 @@ import { type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/fact
 import { type Call, type Clause, descendants, type Expr, isAtom, type Try, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import {
-  clauseOf,
+  clauseCode,
   codeOf,
   elixir,
   endOfLastLine,
@@ -24,7 +24,7 @@ import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt, type TextEdit } from '../../../text/positions';
-import { failureIn, failureOf, returnsError, skippedNodeOf } from './failure-flow';
+import { failureIn, failureInNodeLoop, failureOf, returnsError } from './failure-flow';
 
 const tryCatch = (body: string, clauses: string): string => elixir`
   try do
@@ -44,7 +44,7 @@ export function catchExitSuggestions(file: FileFacts, call: Call, project: Proje
   const isAlone = statement.kind !== 'match' && isStatement(file, statement);
   const failure = isAlone
     ? { code: '', edits: [], caveat: 'Check that the code below may run after a failure.' }
-    : (skippedNodeOf(file, call, statement, reason, project) ?? failureOf(file, statement, reason, project));
+    : (failureInNodeLoop(file, call, statement, reason, project) ?? failureOf(file, statement, reason, project));
   if (!failure) return [];
   const { range } = isAlone ? statement : restOfBlock(file, statement);
   const body = `${log}\n${failure.code}`.trimEnd();
@@ -52,7 +52,7 @@ export function catchExitSuggestions(file: FileFacts, call: Call, project: Proje
     { title: 'Catch the exit and log it', caveat: failure.caveat },
     ...failure.edits,
     ...requireLogger(file, moduleOf(file, call)),
-    replaceCode(file, range, tryCatch(codeOf(file, range), clauseOf(`:exit, ${reason}`, body))),
+    replaceCode(file, range, tryCatch(codeOf(file, range), clauseCode(`:exit, ${reason}`, body))),
   );
 }
 
@@ -74,7 +74,7 @@ export function missingExitSuggestions(
   const added = missing.map((reason) => {
     if (isCopied) return codeOf(file, unreachable.range, [replace(down.range, `:${reason}`)]).trimEnd();
     const failure = failureFor(reason);
-    return failure && clauseOf(`:exit, {${exitPatterns[reason]}, _call}`, failure.code);
+    return failure && clauseCode(`:exit, {${exitPatterns[reason]}, _call}`, failure.code);
   });
   const last = clauses.at(-1);
   if (!last || added.includes(undefined)) return [];

@@ -1,22 +1,23 @@
 /** Where a suggestion can handle a failed call, and what it can return then without moving the crash to a caller. */
 
-import { inFile, someWay } from '../../../analysis/solver/ways';
+import { sameFileCallers, someCallPath } from '../../../analysis/solver/call-paths';
 import { usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { capturesOf, exprsRunBy, localCallsOf, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
-import { timers } from '../../../analysis/values/known-functions';
+import { timerFunctions } from '../../../analysis/values/known-functions';
 import { isLogging } from '../../../analysis/values/logging';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import {
   endsFunction,
+  isErrorPattern,
   isLastStatement,
   isResultUsed,
   isStatement,
   statementsAfter,
-  takesError,
   type Use,
   usesOfValue,
 } from '../../../analysis/values/result-branches';
 import {
+  ancestorPairsOf,
   ancestorsOf,
   callsTo,
   type FileFacts,
@@ -24,7 +25,6 @@ import {
   fullNameOf,
   functionClauseOf,
   parentOf,
-  stepsUpFrom,
   textOf,
 } from '../../../elixir/facts';
 import {
@@ -33,8 +33,8 @@ import {
   type Clause,
   calledName,
   callsBelow,
+  containsKind,
   type Expr,
-  hasPart,
   isAtom,
   isUnderscored,
   statementsOf,
@@ -51,11 +51,11 @@ import type { TextEdit } from '../../../text/positions';
 export const hasErpc = (project: ProjectFacts | undefined): boolean => (project?.otp?.major ?? 23) >= 23;
 
 /** Whether the call can be hoisted out of its statement: it always runs, and needs nothing that the statement binds. */
-export function runsFirst(file: FileFacts, call: Expr, statement: Expr): boolean {
+export function canHoistCall(file: FileFacts, call: Expr, statement: Expr): boolean {
   const holder = parentOf(file, statement);
   const fn = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
   if (fn?.kind === 'fn' && fn.capture) return false;
-  for (const [above, below] of stepsUpFrom(file, call)) {
+  for (const [above, below] of ancestorPairsOf(file, call)) {
     if (below === statement) break;
     const isOptional = above.kind === 'binary' && /^(?:&&|\|\||and|or)$/.test(above.operator) && above.right === below;
     const isPipedOn = above.kind === 'call' && above.piped && textOf(file, above.range).includes('\n');
@@ -64,7 +64,7 @@ export function runsFirst(file: FileFacts, call: Expr, statement: Expr): boolean
   return true;
 }
 
-export interface Failure {
+export interface FailureBranch {
   /** The statements that run in place of the rest of the block. */
   readonly code: string;
   readonly edits: readonly TextEdit[];
@@ -75,14 +75,14 @@ export interface Failure {
  * Returns the code to run instead of `statement` and the rest of its block after a failure. A callback keeps its state and timer; any other
  * function returns an error. Undefined if no such result suits the callers.
  */
-export function failureOf(file: FileFacts, statement: Expr, reason: string, project?: ProjectFacts): Failure | undefined {
+export function failureOf(file: FileFacts, statement: Expr, reason: string, project?: ProjectFacts): FailureBranch | undefined {
   const own = functionClauseOf(file, statement);
   const skipped = [statement, ...statementsAfter(file, statement)];
-  const timer = own && endsFunction(file, statement) ? timerIn(file, skipped) : undefined;
+  const timer = own && endsFunction(file, statement) ? timerRestartCode(file, skipped) : undefined;
   if (!own || timer === undefined) return undefined;
 
   const { def, clause } = own;
-  const returning = (result: string, edits: readonly TextEdit[] = []): Failure => ({ code: timer + tabStop(result), edits });
+  const returning = (result: string, edits: readonly TextEdit[] = []): FailureBranch => ({ code: timer + tabStop(result), edits });
   const error = `{:error, ${reason}}`;
   if (def.callback === 'GenServer.init/1') return { code: tabStop(`{:stop, ${reason}}`), edits: [] };
   const keepsState =
@@ -92,16 +92,19 @@ export function failureOf(file: FileFacts, statement: Expr, reason: string, proj
     return returning(def.name === 'handle_call' ? `{:reply, ${error}, ${name}}` : `{:noreply, ${name}}`, edits);
   }
   if (continuesAfter(file, skipped.at(-1) as Expr) || !mayReturnError(file, def, project)) return undefined;
-  return { ...returning(error), caveat: resultsOfFunction(def).some(takesError) ? undefined : 'Check that the callers handle the error.' };
+  return {
+    ...returning(error),
+    caveat: resultsOfFunction(def).some(isErrorPattern) ? undefined : 'Check that the callers handle the error.',
+  };
 }
 
 /**
  * Returns the skipped line that restarts a polling timer, which must also run on failure. Empty if there is none; undefined if it cannot be
  * copied.
  */
-function timerIn(file: FileFacts, skipped: readonly Expr[]): string | undefined {
-  if (callsTo(file, timers).length === 0) return '';
-  const starts = skipped.flatMap(callsBelow).filter((call) => exprsRunBy(file, [call]).some((e) => timers.includes(calledName(e))));
+function timerRestartCode(file: FileFacts, skipped: readonly Expr[]): string | undefined {
+  if (callsTo(file, timerFunctions).length === 0) return '';
+  const starts = skipped.flatMap(callsBelow).filter((call) => exprsRunBy(file, [call]).some((e) => timerFunctions.includes(calledName(e))));
   const isFree = (call: Call) => isStatement(file, call) && !usesVariableBoundIn(file, call, spanOf(skipped));
   const [line = '', other] = new Set(starts.map(({ range }) => `${codeOf(file, range)}\n`));
   return other === undefined && starts.every(isFree) ? line : undefined;
@@ -133,7 +136,13 @@ function mayReturnError(file: FileFacts, def: FunctionDef, project: ProjectFacts
  * Like `failureOf`, but for a loop over nodes that continues with the next node. The loop's results must be unused, or go to callers that
  * accept an error.
  */
-export function skippedNodeOf(file: FileFacts, call: Call, statement: Expr, reason: string, project?: ProjectFacts): Failure | undefined {
+export function failureInNodeLoop(
+  file: FileFacts,
+  call: Call,
+  statement: Expr,
+  reason: string,
+  project?: ProjectFacts,
+): FailureBranch | undefined {
   const holder = [...ancestorsOf(file, statement)].find(({ kind }) => kind !== 'block');
   const fn = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
   const loop = fn ? parentOf(file, fn) : holder;
@@ -148,7 +157,7 @@ export function skippedNodeOf(file: FileFacts, call: Call, statement: Expr, reas
 }
 
 /** Returns the failure result for a new clause of `branching`. Undefined if statements follow, since a clause cannot skip them. */
-export const failureIn = (file: FileFacts, branching: Expr, reason: string, project?: ProjectFacts): Failure | undefined =>
+export const failureIn = (file: FileFacts, branching: Expr, reason: string, project?: ProjectFacts): FailureBranch | undefined =>
   isLastStatement(file, branching) ? failureOf(file, branching, reason, project) : undefined;
 
 /** Whether the clause returns `{:error, _}`, which shows that its callers accept one. */
@@ -157,17 +166,17 @@ export const returnsError = ({ body }: Clause): boolean => resultsOf(body).some(
 /** Returns the clause's constant result, if it does nothing else but log. */
 export function constantResultOf(file: FileFacts, clause: Clause | undefined): string | undefined {
   const [result, other] = clause ? statementsOf(clause.body).filter((e) => !isLogging(e)) : [];
-  if (!clause || other || (result && hasPart(result, 'variable', 'call', 'apply'))) return undefined;
+  if (!clause || other || (result && containsKind(result, 'variable', 'call', 'apply'))) return undefined;
   return result ? codeOf(file, result.range) : ':ok';
 }
 
 /** Whether the value is discarded, here or by a caller in the module, and more work follows as if it had been a success. */
 const continuesAfter = (file: FileFacts, e: Expr): boolean =>
-  someWay(e, { ...inFile(file), stopAt: (site) => isFollowedByWork(file, site) }).answer === 'yes';
+  someCallPath(e, { ...sameFileCallers(file), stopAt: (site) => isFollowedByWork(file, site) }).answer === 'yes';
 
 /** Whether `e` is discarded and non-logging calls follow. Undefined if `e` is returned, so that the callers decide. */
 function isFollowedByWork(file: FileFacts, e: Expr): boolean | undefined {
-  for (const [above, below] of stepsUpFrom(file, e)) {
+  for (const [above, below] of ancestorPairsOf(file, e)) {
     if (isStatement(file, below)) return statementsAfter(file, below).some((next) => callsBelow(next).some((part) => !isLogging(part)));
     const isBound = above.kind === 'match' && !isUnderscored(above.pattern);
     if (isBound || above.kind === 'arrow' || (above.kind === 'case' && above.subject === below)) return false;

@@ -23,7 +23,7 @@ import type { Suggestion } from '../../../lint/rule';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 
 /** A public function equivalent to an anonymous one. It takes `args` first, then the anonymous function's parameters. */
-interface Named {
+interface NamedFunction {
   readonly title: string;
   readonly module: string;
   readonly name: string;
@@ -36,9 +36,9 @@ interface Named {
  * `apply`.
  */
 export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): readonly Suggestion[] {
-  const named = namedFor(file, sent);
+  const named = toNamedFunction(file, sent);
   // A new public function does not exist on the nodes that still run the previous release.
-  if (named?.title !== sendByName) return [];
+  if (named?.title !== sendByNameTitle) return [];
   const list = parentOf(file, sent);
   const isApplied = list?.kind === 'list';
   const given = isApplied ? list.items[1] : undefined;
@@ -51,14 +51,19 @@ export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): readonl
 
 /** Suggests a `{module, function, arguments}` query, which gets the state as its last argument. `:ra` 3 accepts no other form. */
 export function mfaTupleSuggestions(file: FileFacts, call: Call, query: Expr): readonly Suggestion[] {
-  const named = namedFor(file, query);
+  const named = toNamedFunction(file, query);
   const tuple = named && `{${named.module}, :${named.name}, [${named.args.join(', ')}]}`;
   return tuple ? suggestFix(named.title, spliceArguments(file, call, 1, 1, [tuple], query.range), ...named.edits) : [];
 }
 
-function namedFor(file: FileFacts, sent: Expr): Named | undefined {
+function toNamedFunction(file: FileFacts, sent: Expr): NamedFunction | undefined {
   const fn = definitionOf(file, sent);
-  const named = fn.kind === 'capture' ? captured(file, fn) : fn.kind === 'fn' ? (forwarded(file, fn) ?? extracted(file, fn)) : undefined;
+  const named =
+    fn.kind === 'capture'
+      ? fromCapture(file, fn)
+      : fn.kind === 'fn'
+        ? (fromForwardingClosure(file, fn) ?? extractClosure(file, fn))
+        : undefined;
   if (!named || fn === sent) return named;
   // Replace a variable only if the previous statement binds it and this is its only use.
   const match = parentOf(file, fn);
@@ -67,19 +72,19 @@ function namedFor(file: FileFacts, sent: Expr): Named | undefined {
   return next === statementOf(file, sent) ? { ...named, edits: [...named.edits, removeStatement(file, match)] } : undefined;
 }
 
-const sendByName = 'Send module, function and arguments';
+const sendByNameTitle = 'Send module, function and arguments';
 
-function captured(file: FileFacts, fn: Capture): Named | undefined {
+function fromCapture(file: FileFacts, fn: Capture): NamedFunction | undefined {
   const written = /^&\s*([\w.:]+)\.[^.]+$/.exec(textOf(file, fn.range))?.[1];
-  if (written) return { title: sendByName, module: written, name: fn.name, args: [], edits: [] };
+  if (written) return { title: sendByNameTitle, module: written, name: fn.name, args: [], edits: [] };
   const module = moduleOf(file, fn);
   return ownFunction(file, module && findFunction(module, fn.name, fn.arity), []);
 }
 
 /** Refers to a function of this module by name, with edits that make it public if needed. */
-function ownFunction(file: FileFacts, def: FunctionDef | undefined, args: readonly string[]): Named | undefined {
+function ownFunction(file: FileFacts, def: FunctionDef | undefined, args: readonly string[]): NamedFunction | undefined {
   if (def?.kind !== 'def' && def?.kind !== 'defp') return undefined;
-  const named = { title: sendByName, module: '__MODULE__', name: def.name, args };
+  const named = { title: sendByNameTitle, module: '__MODULE__', name: def.name, args };
   if (def.kind === 'def') return { ...named, edits: [] };
   if (def.minArity < def.arity) return undefined;
   const edits = def.clauses.map(({ clause: { range } }, index) => {
@@ -91,12 +96,12 @@ function ownFunction(file: FileFacts, def: FunctionDef | undefined, args: readon
 }
 
 /** Converts a closure that only makes one call, `fn -> Store.put(key, value) end`, or a ping, `fn -> :ok end`. */
-function forwarded(file: FileFacts, { clauses, range }: Fn): Named | undefined {
+function fromForwardingClosure(file: FileFacts, { clauses, range }: Fn): NamedFunction | undefined {
   const [clause, other] = clauses;
   if (!clause || other || clause.patterns.length > 0 || losesComment(file, range)) return undefined;
   const body = soleStatementOf(clause.body);
   if (body?.kind === 'atom')
-    return { title: sendByName, module: 'Function', name: 'identity', args: [codeOf(file, body.range)], edits: [] };
+    return { title: sendByNameTitle, module: 'Function', name: 'identity', args: [codeOf(file, body.range)], edits: [] };
   if (body?.kind !== 'call' || body.applied || body.blocks || !body.args.every(isData)) return undefined;
   const args = body.args.map((arg) => argumentCodeOf(file, arg));
   if (body.local) return ownFunction(file, calledFunction(file, body), args);
@@ -105,7 +110,7 @@ function forwarded(file: FileFacts, { clauses, range }: Fn): Named | undefined {
   const mayBeMacro = /^(?:Kernel|Logger)$/.test(module) || file.text.includes(`require ${body.module}`);
   return mayBeMacro || (body.receiver && !isData(body.receiver))
     ? undefined
-    : { title: sendByName, module, name: body.name, args, edits: [] };
+    : { title: sendByNameTitle, module, name: body.name, args, edits: [] };
 }
 
 /** Whether `e` contains no calls, and so has the same value on both nodes. */
@@ -114,7 +119,7 @@ const isData = (e: Expr): boolean =>
   children(e).every(isData);
 
 /** Extracts the closure's body into a new public function that takes the captured variables as parameters. */
-function extracted(file: FileFacts, fn: Fn): Named | undefined {
+function extractClosure(file: FileFacts, fn: Fn): NamedFunction | undefined {
   const [[clause, other], own] = [fn.clauses, functionClauseOf(file, fn)];
   if (!clause || other || clause.guard || !own || /^[ \t]*(?:import|alias|require) /m.test(textOf(file, own.clause.range)))
     return undefined;

@@ -12,7 +12,7 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { lookupOf } from '../../../project/usage/cluster-names';
 import { hasErpc } from './failure-flow';
-import { openTimeout } from './timeout';
+import { timeoutPlaceholder } from './timeout';
 
 /**
  * Suggests running the call on `node(pid)`. `reported` lists the file's reported uses. Similar ones in the same clause are changed
@@ -34,7 +34,7 @@ export function onOwnNodeSuggestions(
   const wanted = isInfo ? 'process_info' : /alive/.test(use.name) ? 'process_alive?' : use.name;
   const params = ['pid', isInfo ? 'item' : 'options'].slice(0, arity).join(', ');
   const callStart = `${hasErpc(project) ? ':erpc' : ':rpc'}.call(node(pid), ${use.module}, :${use.name}, [${params}],`;
-  const timeout = openTimeout(file, project);
+  const timeout = timeoutPlaceholder(file, project);
   const remote = `${callStart} ${timeout.code})`;
   const module = moduleOf(file, use);
   const existing = module && findFunction(module, wanted, arity);

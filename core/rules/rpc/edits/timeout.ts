@@ -2,16 +2,16 @@
 
 import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { isLogging } from '../../../analysis/values/logging';
-import { clauseMatches, mayMatch, namesTag, type Shape } from '../../../analysis/values/pattern-matching';
-import { answersOf, isStatement, isTruthTest, usesOfValue } from '../../../analysis/values/result-branches';
+import { clauseMatches, mayMatch, patternHasTag, type Shape } from '../../../analysis/values/pattern-matching';
+import { isStatement, isTruthTest, resultOccurrencesOf, usesOfValue } from '../../../analysis/values/result-branches';
 import { ancestorsOf, enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Case, type Clause, type Expr, isAtom, isUnderscored, type Try, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
-import { assigned, clauseOf, codeOf, insertAfter, replaceCode, spliceArguments, suggestTemplate } from '../../../lint/edits/code';
+import { assignmentCode, clauseCode, codeOf, insertAfter, replaceCode, spliceArguments, suggestTemplate } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { type OpenValue, openValue } from '../../../lint/edits/settings';
+import { type PlaceholderValue, placeholderValue } from '../../../lint/edits/settings';
 import { addCaseClause } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -22,11 +22,12 @@ import { comparedWithTrue, isPredicate } from './badrpc';
 import { constantResultOf, failureIn, hasErpc, returnsError } from './failure-flow';
 
 /** Returns the call's arguments without the trailing timeout or options of `:erpc`. */
-const workOf = ({ module, args }: Call): readonly Expr[] => (module === ':erpc' && [3, 5].includes(args.length) ? args.slice(0, -1) : args);
+const argsWithoutOptions = ({ module, args }: Call): readonly Expr[] =>
+  module === ':erpc' && [3, 5].includes(args.length) ? args.slice(0, -1) : args;
 
 /** The name of the function that runs on the other node. */
 function remoteFunctionOf(call: Call): string {
-  const name = workOf(call).at(-2);
+  const name = argsWithoutOptions(call).at(-2);
   return name?.kind === 'atom' ? name.value : '';
 }
 
@@ -35,7 +36,7 @@ const checksLiveness = (call: Call): boolean => /alive/.test(remoteFunctionOf(ca
 
 /** Whether the caller chooses the remote function, so that no single timeout fits. */
 function runsAnyFunction(call: Call): boolean {
-  const work = workOf(call);
+  const work = argsWithoutOptions(call);
   const [, name, last] = work.slice(-3);
   return call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn';
 }
@@ -48,22 +49,22 @@ function swallowsErrors(file: FileFacts, call: Call): boolean {
   return [...ancestorsOf(file, call)].some((e) => e.kind === 'try' && contains(e.body.range, call.range) && catchesAll(e));
 }
 
-export const openTimeout = (file: FileFacts, project: ProjectFacts | undefined): OpenValue =>
-  openValue(file, project, 'rpc_timeout', 'the timeout in milliseconds');
+export const timeoutPlaceholder = (file: FileFacts, project: ProjectFacts | undefined): PlaceholderValue =>
+  placeholderValue(file, project, 'rpc_timeout', 'the timeout in milliseconds');
 
 /** Replaces the `:infinity` of a `GenServer.call/3`. */
 export function finiteTimeoutSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const [, message, infinity] = call.args;
   if (!infinity || !atomOrTagOf(message) || swallowsErrors(file, call)) return [];
-  const { code, request } = openTimeout(file, project);
+  const { code, request } = timeoutPlaceholder(file, project);
   return suggestTemplate({ title: 'Exit after a timeout', caveat: request }, replace(infinity.range, code));
 }
 
 /** Suggests a timeout for all `calls` together: they share a caller, which can hang as long as one of them has none. */
 export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): readonly Suggestion[] {
   if (calls.some((call) => runsAnyFunction(call) || swallowsErrors(file, call))) return [];
-  const { code, request } = openTimeout(file, project);
-  const each = calls.map((call) => boundedCall(file, call, code, project)[0]);
+  const { code, request } = timeoutPlaceholder(file, project);
+  const each = calls.map((call) => suggestTimeoutForCall(file, call, code, project)[0]);
   if (!each.every((one) => one !== undefined)) return [];
   // Deduplicate the edits: several calls may add the same `require` or `catch` clause.
   const edits = [...new Map(each.flatMap(({ edits }) => edits).map((edit) => [JSON.stringify(edit), edit])).values()];
@@ -73,7 +74,7 @@ export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], proj
   return isApart ? suggestTemplate({ title: 'Add a timeout to each call of this caller', caveat }, ...edits) : [];
 }
 
-function boundedCall(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
+function suggestTimeoutForCall(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
   const title = 'Add a timeout';
   const added = withTimeout(file, call, timeout);
   if (!added) return [];
@@ -90,7 +91,7 @@ function boundedCall(file: FileFacts, call: Call, timeout: string, project: Proj
   if (call.module === ':erpc' && call.name === 'call') {
     const caught = catchTimeout(file, call);
     return caught
-      ? suggestTemplate(handled, added, caught)
+      ? suggestTemplate(handledTimeoutTitle, added, caught)
       : suggestTemplate({ title, caveat: 'The call raises when it times out.' }, added);
   }
   if (call.module === ':erpc' && call.name === 'multicall' && dropsFailures(file, call)) return [];
@@ -114,17 +115,22 @@ function boundedCall(file: FileFacts, call: Call, timeout: string, project: Proj
   const same = checksLiveness(call) ? (whenDown === 'false' ? 'true' : undefined) : whenDown;
   const result = failure && !failure.caveat ? failure : same ? { code: tabStop(same), edits: [] } : failure;
   return result
-    ? suggestTemplate(handled, added, ...result.edits, addCaseClause(file, branching, clauseOf('{:badrpc, :timeout}', result.code), index))
+    ? suggestTemplate(
+        handledTimeoutTitle,
+        added,
+        ...result.edits,
+        addCaseClause(file, branching, clauseCode('{:badrpc, :timeout}', result.code), index),
+      )
     : [];
 }
 
-const handled = 'Add a timeout and handle it';
+const handledTimeoutTitle = 'Add a timeout and handle it';
 
 const clauseFor = ({ clauses }: Case, value: Shape): Clause | undefined => clauses.find((clause) => clauseMatches(clause, value) !== false);
 
 /** Whether `{:badrpc, :timeout}` would go from a variable into a collection or a function of Erlang or `Enum`. */
 function isTakenForData(file: FileFacts, call: Call): boolean {
-  const [, , ...uses] = answersOf(file, call);
+  const [, , ...uses] = resultOccurrencesOf(file, call);
   const takesData = (by: Expr | undefined) => by?.kind === 'list' || (by?.kind === 'call' && /^(?::|Enum$)/.test(by.module ?? ''));
   return uses.length > 0 && uses.every((use) => takesData(parentOf(file, use)));
 }
@@ -181,9 +187,11 @@ function withTimeout(file: FileFacts, call: Call, timeout: string): TextEdit | u
  */
 function indexForTimeout({ clauses }: Case, isLiveness: boolean): number | undefined {
   const patterns = clauses.map(({ patterns: [pattern] }) => pattern);
-  const reasons = patterns.flatMap((pattern) => (pattern?.kind === 'tuple' && namesTag(pattern, 'badrpc') ? pattern.items.slice(1) : []));
+  const reasons = patterns.flatMap((pattern) =>
+    pattern?.kind === 'tuple' && patternHasTag(pattern, 'badrpc') ? pattern.items.slice(1) : [],
+  );
   if (reasons.some((reason) => isAtom(reason, 'timeout'))) return undefined;
-  const first = patterns.findIndex((pattern) => pattern && namesTag(pattern, 'badrpc'));
+  const first = patterns.findIndex((pattern) => pattern && patternHasTag(pattern, 'badrpc'));
   if (isLiveness) return Math.max(first, 0);
   return reasons.length > 0 && reasons.every(({ kind }) => kind !== 'variable') ? first + 1 : undefined;
 }
@@ -198,7 +206,7 @@ export function logBadNodes(file: FileFacts, call: Call, edits: readonly TextEdi
   const log = `if ${name} != [], do: Logger.warning("No reply from #{inspect(${name})}")`;
   if (!module) return [];
   if (isStatement(file, call)) {
-    const bound = assigned(`{_replies, ${name}}`, codeOf(file, call.range, edits));
+    const bound = assignmentCode(`{_replies, ${name}}`, codeOf(file, call.range, edits));
     return [...requireLogger(file, module), replaceCode(file, call.range, `${bound}\n${log}`)];
   }
   const bad = parent?.kind === 'match' ? tupleItems(parent.pattern)[1] : undefined;

@@ -5,7 +5,7 @@ import { textOf } from '../../../analysis/values/evaluation/value';
 import { callsTo, type FileFacts } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { environmentsOfPath, runsInProduction } from '../../../project/environment';
-import { isForTrial } from '../../../project/manifests';
+import { isDevOrSamplePath } from '../../../project/manifests';
 import { readMix } from '../../../project/mix';
 import type { ProjectFacts } from '../../../project/project';
 import { isInteractive } from '../../../project/usage/remote';
@@ -21,18 +21,18 @@ export type Cookie = Place & { readonly value: string } & (
 export const cookieSetters = ['Node.set_cookie', ':erlang.set_cookie'];
 
 /** Whether the file is for tests, is in a `dev/` directory, or is an example config. */
-export const isForTrying = (path: string): boolean =>
+export const isDevOrExampleConfig = (path: string): boolean =>
   environmentsOfPath(path) === 2 || /(?:^|\/)dev\/|(?:^|[/._-])(?:example|sample)[._-][^/]*\.exs$/.test(path);
 
 export const cookiesInManifests = (project: ProjectFacts): readonly Cookie[] =>
   project.release.flatMap((setting) => {
     const { name, value, path, valueRange: range } = setting;
     const isCookie = name === '-setcookie' || name === 'RELEASE_COOKIE';
-    return range && isCookie && isWritten(value) && !isForTrial(path) ? { kind: 'manifest', path, range, value, setting } : [];
+    return range && isCookie && isLiteralCookie(value) && !isDevOrSamplePath(path) ? { kind: 'manifest', path, range, value, setting } : [];
   });
 
 /** Whether the value is a literal cookie rather than a variable or a template. */
-const isWritten = (value: string): boolean => /^[\w.,:;!?@#%^&*()+=~/-]+$/.test(value) && value !== 'nocookie';
+const isLiteralCookie = (value: string): boolean => /^[\w.,:;!?@#%^&*()+=~/-]+$/.test(value) && value !== 'nocookie';
 
 export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined): readonly Cookie[] {
   const { path } = file;
@@ -62,9 +62,9 @@ function showsDistribution(project: ProjectFacts): boolean {
 export function mentionsOf(value: string, project: ProjectFacts): readonly Place[] {
   const literal = value.replace(/\W/g, '\\$&');
   const pattern = new RegExp(`#.*|cookie.{0,80}?(?:\\s+value:.{1,4})?(?<![a-z\\d_])(${literal})(?![\\w@-])`, 'gi');
-  const files = [...project.deploymentFiles.filter(({ path }) => !isForTrial(path)), ...project.code.filesWith([/cookie/i, value])];
+  const files = [...project.deploymentFiles.filter(({ path }) => !isDevOrSamplePath(path)), ...project.code.filesWith([/cookie/i, value])];
   return files.flatMap(({ path }) =>
-    [...(isForTrying(path) ? '' : (project.textOf(path) ?? '')).matchAll(pattern)].flatMap(({ 0: whole, 1: found, index }) =>
+    [...(isDevOrExampleConfig(path) ? '' : (project.textOf(path) ?? '')).matchAll(pattern)].flatMap(({ 0: whole, 1: found, index }) =>
       found === value ? { path, range: { start: index + whole.length - value.length, end: index + whole.length } } : [],
     ),
   );

@@ -2,7 +2,7 @@
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { entriesOf, isNil, lookUp, textOf } from '../../../analysis/values/evaluation/value';
-import { type FileFacts, parentOf, stepsUpFrom } from '../../../elixir/facts';
+import { ancestorPairsOf, type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { application, gossip, supervisor } from '../../../libraries/libcluster';
 import type { Context } from '../../../lint/rule';
@@ -20,14 +20,14 @@ function lacksSecret(file: FileFacts, context: Context, topology: TopologyExpr):
   if (value ? value.kind !== 'list' || value.open || !entriesOf(value) : topology.open) return false;
   const secret = lookUp(value, 'secret');
   const isLocal = /^127\./.test(textOf(lookUp(value, 'if_addr')) ?? '');
-  if ((secret && !isNil(secret)) || isLocal || isCompleted(context, topology.name) || isReplaced(context, file, topology.name))
+  if ((secret && !isNil(secret)) || isLocal || hasSecretElsewhere(context, topology.name) || isRedefinedLater(context, file, topology.name))
     return false;
   return !context.project || context.project.code.names(supervisor);
 }
 
 /** Whether the expression is under a condition other than the Mix environment. */
 export const isConditional = (file: FileFacts, e: Expr): boolean =>
-  [...stepsUpFrom(file, e)].some(
+  [...ancestorPairsOf(file, e)].some(
     ([parent, at]) => /^(?:if|case|cond)$/.test(parent.kind) && environmentsAt(file, at) === environmentsAt(file, parent),
   );
 
@@ -47,12 +47,12 @@ function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
 }
 
 /** Whether another file of the configuration adds the secret. */
-function isCompleted({ project }: Context, name: string): boolean {
+function hasSecretElsewhere({ project }: Context, name: string): boolean {
   return settingOf(project?.config ?? [], application, ['topologies', name, 'config', 'secret']) !== undefined;
 }
 
 /** Whether a config file that production loads later redefines this topology. That definition is checked instead. */
-function isReplaced({ project }: Context, file: FileFacts, name: string): boolean {
+function isRedefinedLater({ project }: Context, file: FileFacts, name: string): boolean {
   const isLater = (path: string): boolean => /(?:^|\/)config\/(?:runtime|releases|prod)\b/.test(path);
   return (
     !isLater(file.path) &&

@@ -1,56 +1,59 @@
 /** Taint analysis for data from outside the cluster: sockets, requests and queues. */
 
-import { defineFlow, type Source } from '../../../analysis/solver/flow';
+import { defineFlow, type FlowSource } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { behaviourTaking } from '../../../analysis/summaries/summary';
+import { behaviourFromParameter } from '../../../analysis/summaries/summary';
 import { parameterAt } from '../../../analysis/values/flow/backward';
-import { each, type Selectors } from '../../../analysis/values/flow/parts';
+import { type Selectors, withPath } from '../../../analysis/values/flow/parts';
 import { callsTo, type FileFacts, type FunctionClause, onceFor, parentOf } from '../../../elixir/facts';
 import { calledName, children, type Expr, isVariable, keywordValue } from '../../../elixir/ir';
-import { doesAny, functionsThat } from '../../../libraries/functions';
+import { functionsWithEffect, hasAnyEffect } from '../../../libraries/functions';
 import { libraries } from '../../../libraries/index';
 import { cookieReads } from '../../../libraries/phoenix';
 
 /** Where the data comes in. `signed` data was verified or decrypted with a key, so nobody without the key wrote it. */
-export type Entry = 'socket' | 'request' | 'queue' | 'signed';
+export type InputSourceKind = 'socket' | 'request' | 'queue' | 'signed';
 
-const outside = defineFlow<Entry>('data from outside', {
+const untrustedDataFlow = defineFlow<InputSourceKind>('data from outside', {
   crosses: ['argument', 'result', 'caller'],
   from(file, e, path) {
-    if (e.kind === 'call') return reads[calledName(e)] ?? (verifying.test(calledName(e)) && 'signed');
+    if (e.kind === 'call') return sourceKindByFunction[calledName(e)] ?? (verifyCallPattern.test(calledName(e)) && 'signed');
     const parameter = parameterAt(file, e);
-    if (parameter) return entryOf(parameter.owner, parameter.index, path);
+    if (parameter) return sourceKindOfParameter(parameter.owner, parameter.index, path);
     const clause = parentOf(file, e);
-    if (clause?.kind === 'clause' && clause.patterns[0] === e) return parentOf(file, clause)?.kind === 'receive' && entryOfMessage(path);
+    if (clause?.kind === 'clause' && clause.patterns[0] === e)
+      return parentOf(file, clause)?.kind === 'receive' && sourceKindOfMessage(path);
     return e.kind === 'field' && isVariable(e.subject, 'conn') && requestFields.test(e.name) && 'request';
   },
   stopAt: (file, e) => (e.kind === 'field' && e.name === 'cookies' && hasSignedCookies(file)) || fixesTermType(e),
   through: (_file, e) =>
-    e.kind === 'call' && (transparent.test(calledName(e)) || doesAny(e, 'decodes')) ? each([e.args[0]], []) : undefined,
+    e.kind === 'call' && (taintPropagatingPattern.test(calledName(e)) || hasAnyEffect(e, 'decodes'))
+      ? withPath([e.args[0]], [])
+      : undefined,
   beyond: (_file, { kind, at: { e } }) =>
-    kind === 'operator' || /^(?:string|bitstring)$/.test(e.kind) ? each(children(e), []) : undefined,
+    kind === 'operator' || /^(?:string|bitstring)$/.test(e.kind) ? withPath(children(e), []) : undefined,
 });
 
 /** Returns a source of outside data in the value, preferring unsigned data. Without `code`, searches only the file. */
-export function untrustedSource(file: FileFacts, e: Expr, code?: Code): Source<Entry> | undefined {
-  const { sources } = outside.into(file, e, code);
+export function untrustedSource(file: FileFacts, e: Expr, code?: Code): FlowSource<InputSourceKind> | undefined {
+  const { sources } = untrustedDataFlow.into(file, e, code);
   return sources.find(({ found }) => found !== 'signed') ?? sources[0];
 }
 
 /** Matches functions that return data after verifying or decrypting it with a key. */
-const verifying = /(?:^|\.)Message(?:Verifier\.verify|Encryptor\.(?:verify_and_decrypt|decrypt))$/;
+const verifyCallPattern = /(?:^|\.)Message(?:Verifier\.verify|Encryptor\.(?:verify_and_decrypt|decrypt))$/;
 
-const reads: Readonly<Record<string, Entry>> = {
+const sourceKindByFunction: Readonly<Record<string, InputSourceKind>> = {
   ':gen_tcp.recv': 'socket',
   ':gen_udp.recv': 'socket',
   ':ssl.recv': 'socket',
   ':socket.recv': 'socket',
   ':socket.recvfrom': 'socket',
-  ...Object.fromEntries(functionsThat('reads request').map((name) => [name, 'request'])),
+  ...Object.fromEntries(functionsWithEffect('reads request').map((name) => [name, 'request'])),
 };
 
 /** Matches functions that propagate taint from their first argument to their result. */
-const transparent =
+const taintPropagatingPattern =
   /^(?:Base\.(?:url_)?decode\d+!?|:base64\.\w+|String\.(?:to_atom|to_existing_atom|trim\w*|slice|downcase|upcase|replace\w*|split|to_charlist)|Module\.concat|Module\.safe_concat|:zlib\.(?:uncompress|unzip|gunzip)|:erlang\.(?:iolist_to_binary|binary_to_atom|binary_to_existing_atom|list_to_atom|list_to_existing_atom)|:binary\.part|IO\.iodata_to_binary|URI\.decode\w*|Kernel\.(?:binary_part|to_string|to_charlist)|List\.to_atom|Enum\.(?:map|join))$/;
 
 /** Fields of a connection that hold what the client sent. */
@@ -68,23 +71,23 @@ const hasSignedCookies = onceFor((file: FileFacts) =>
 /**
  * Returns the source kind if the path selects the payload of a message such as `{:tcp, socket, data}` or `{:basic_deliver, payload, meta}`.
  */
-function entryOfMessage([part = '']: Selectors): Entry | undefined {
+function sourceKindOfMessage([part = '']: Selectors): InputSourceKind | undefined {
   const [index, size, tag = ''] = part.split(/[/:]/);
   if (tag === 'basic_deliver') return index === '1' ? 'queue' : undefined;
   // The payload is the last element, after the socket and any sender address and port.
   return /^(?:tcp|udp|ssl|sctp|quic)$/.test(tag) && Number(size) > 2 && Number(index) === Number(size) - 1 ? 'socket' : undefined;
 }
 
-const entries = new Map(libraries.flatMap(({ inputs = {} }) => Object.entries(inputs)));
+const inputsByCallback = new Map(libraries.flatMap(({ inputs = {} }) => Object.entries(inputs)));
 
 /** Returns the source kind if the parameter holds input from a web server, a channel or a queue. */
-function entryOf({ def, clause }: FunctionClause, index: number, path: Selectors): Entry | undefined {
+function sourceKindOfParameter({ def, clause }: FunctionClause, index: number, path: Selectors): InputSourceKind | undefined {
   const key = path[0]?.startsWith('.') ? path[0].slice(1) : undefined;
-  const entry = entries.get(def.callback ?? '');
+  const entry = inputsByCallback.get(def.callback ?? '');
   if (entry) return entry.index === index && (entry.key ?? key) === key ? entry.from : undefined;
-  if (index === 0 && def.arity === 2 && def.name === 'handle_info') return entryOfMessage(path);
+  if (index === 0 && def.arity === 2 && def.name === 'handle_info') return sourceKindOfMessage(path);
   if (index === 0 && def.arity === 2 && /^(?:websocket_handle|handle_in)$/.test(def.name)) return 'socket';
-  if (key !== undefined && requestFields.test(key) && behaviourTaking(clause.patterns[index])) return 'request';
+  if (key !== undefined && requestFields.test(key) && behaviourFromParameter(clause.patterns[index])) return 'request';
   // Match a controller action, `def show(conn, %{"id" => id})`, but not a plug's `call/2`, whose second argument is its options.
   const [first] = clause.patterns;
   if (def.arity !== 2 || index !== 1 || first?.kind !== 'variable' || !/^_?conn$/.test(first.name) || def.kind !== 'def') return undefined;

@@ -1,17 +1,17 @@
 /** A suggestion that replaces a hard-coded cookie with an environment variable. */
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
-import { namesThisNode } from '../../../analysis/values/known-functions';
-import { type FileFacts, functionClauseOf, moduleOf, parentOf, stepsUpFrom } from '../../../elixir/facts';
+import { isOwnNodeCall } from '../../../analysis/values/known-functions';
+import { ancestorPairsOf, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { suggestTemplate } from '../../../lint/edits/code';
-import { relativeTo, removeLines } from '../../../lint/edits/lists';
+import { removeLines, withoutOwnPath } from '../../../lint/edits/lists';
 import type { Suggestion } from '../../../lint/rule';
-import { kindOf } from '../../../project/manifests';
+import { manifestKindOf } from '../../../project/manifests';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type Place, type Range, type TextEdit } from '../../../text/positions';
-import { type Cookie, cookiesInCode, cookiesInManifests, isForTrying, mentionsOf } from '../analysis/cookies';
+import { type Cookie, cookiesInCode, cookiesInManifests, isDevOrExampleConfig, mentionsOf } from '../analysis/cookies';
 
 type Edits = readonly (TextEdit | undefined)[];
 
@@ -19,14 +19,14 @@ type Edits = readonly (TextEdit | undefined)[];
  * Replaces all occurrences of the cookie at once, because nodes with different cookies reject each other. Not offered if one would be
  * missed, or if another project in the repository may share the cluster. `beside` lists the cookies in the same Elixir file.
  */
-export function withoutCookie(cookie: Cookie, beside: readonly Cookie[], project: ProjectFacts | undefined): readonly Suggestion[] {
+export function suggestCookieFromEnv(cookie: Cookie, beside: readonly Cookie[], project: ProjectFacts | undefined): readonly Suggestion[] {
   if (project?.neighbours.some((mix) => /cookie|cluster|releases/.test(mix))) return [];
   const paths = project?.code.filesWith([/cookie/i, cookie.value]).map(({ path }) => path) ?? [];
   // `textOf` is called so that the cached result depends on each file's whole text.
   const files = paths.flatMap((path) => (path !== cookie.path && project?.textOf(path) && project.sources.at(path)?.facts()) || []);
-  const inCode = files.flatMap((file) => (isForTrying(file.path) ? [] : cookiesInCode(file, project)));
+  const inCode = files.flatMap((file) => (isDevOrExampleConfig(file.path) ? [] : cookiesInCode(file, project)));
   const all = [cookie, ...beside, ...inCode, ...(project ? cookiesInManifests(project) : [])].filter(({ value }) => value === cookie.value);
-  const variable = all.every(isOfPeer) ? 'PEER_COOKIE' : 'RELEASE_COOKIE';
+  const variable = all.every(isPeerCookie) ? 'PEER_COOKIE' : 'RELEASE_COOKIE';
   const edits = all.flatMap((each) => editsAt(each, variable, project).map((edit) => edit && { ...edit, path: each.path }));
   const isEdited = ({ path, range }: Place): boolean => edits.some((edit) => edit?.path === path && contains(edit.range, range));
   if (project && !mentionsOf(cookie.value, project).every(isEdited)) return [];
@@ -34,19 +34,19 @@ export function withoutCookie(cookie: Cookie, beside: readonly Cookie[], project
   const others = project?.neighbours.length ? ' Change it in the other projects of this repository too, if they have it.' : '';
   return suggestTemplate(
     { title: 'Read the cookie from the environment', caveat: `Set \`${variable}\` to a new secret wherever a node starts.${others}` },
-    ...relativeTo(cookie.path, [...distinct.values()]),
+    ...withoutOwnPath(cookie.path, [...distinct.values()]),
   );
 }
 
-const isOfPeer = (cookie: Cookie): boolean => cookie.kind === 'call' && !cookie.call.args.slice(0, -1).every(namesThisNode);
+const isPeerCookie = (cookie: Cookie): boolean => cookie.kind === 'call' && !cookie.call.args.slice(0, -1).every(isOwnNodeCall);
 
 function editsAt(cookie: Cookie, variable: string, project: ProjectFacts | undefined): Edits {
-  if (cookie.kind === 'call') return inCall(cookie.file, cookie.call, variable);
-  return [cookie.kind === 'manifest' && project ? inManifest(project, cookie.setting, cookie.range) : undefined];
+  if (cookie.kind === 'call') return replaceCookieInCall(cookie.file, cookie.call, variable);
+  return [cookie.kind === 'manifest' && project ? replaceCookieInManifest(project, cookie.setting, cookie.range) : undefined];
 }
 
 /** Replaces the literal passed to `Node.set_cookie`, following variables and attributes to its definition. */
-function inCall(file: FileFacts, call: Call, variable: string): Edits {
+function replaceCookieInCall(file: FileFacts, call: Call, variable: string): Edits {
   const atom = evaluate(file, call.args.at(-1) ?? call);
   const [text] = atom.expr.kind === 'call' && atom.expr.module === 'String' && atom.expr.name === 'to_atom' ? atom.expr.args : [];
   const { kind, expr: literal } = text ? evaluate(file, text) : atom;
@@ -68,7 +68,7 @@ const readsOf = (file: FileFacts, name: string, near: Expr): readonly Expr[] =>
 
 /** Whether the expression is in a function body, and not in a pattern or guard, where calls are not allowed. */
 function isInBody(file: FileFacts, e: Expr): boolean {
-  for (const [parent, at] of stepsUpFrom(file, e)) {
+  for (const [parent, at] of ancestorPairsOf(file, e)) {
     if (parent.kind === 'clause' ? parent.body !== at : (parent.kind === 'match' || parent.kind === 'arrow') && parent.value !== at)
       return false;
   }
@@ -76,12 +76,16 @@ function isInBody(file: FileFacts, e: Expr): boolean {
 }
 
 /** Edits only files that can fail on a missing variable: shell scripts, Compose files, and the `vm.args` template of firmware. */
-function inManifest(project: ProjectFacts, { name, path, range }: ProjectFacts['release'][number], value: Range): TextEdit | undefined {
+function replaceCookieInManifest(
+  project: ProjectFacts,
+  { name, path, range }: ProjectFacts['release'][number],
+  value: Range,
+): TextEdit | undefined {
   const text = project.textOf(path) ?? '';
   const isQuoted = range.end > value.end && /["']/.test(text[value.start - 1] ?? '');
   const word = isQuoted ? { start: value.start - 1, end: value.end + 1 } : value;
   const required = `\${RELEASE_COOKIE:?}`;
-  const kind = kindOf(path);
+  const kind = manifestKindOf(path);
   if (kind === 'flags' && project.dependencies.has('nerves')) return replace(word, '<%= System.fetch_env!("RELEASE_COOKIE") %>');
   if (name === '-setcookie') return undefined;
   if (kind === 'shell' || kind === 'script') return replace(word, `"${required}"`);

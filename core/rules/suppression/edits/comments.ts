@@ -8,7 +8,7 @@ export function replaceBy(range: Range, newText: string): Fix {
 }
 
 /** Removes the rule's id from the comment, or the whole comment if none of its rules suppresses anything. */
-export function removal(text: string, suppression: Suppression, rule: SuppressedRule): Fix {
+export function removeRuleFix(text: string, suppression: Suppression, rule: SuppressedRule): Fix {
   if (suppression.rules.every(({ effect, nearest }) => effect === 'unused' || (effect === 'unknown rule' && nearest === undefined))) {
     return { title: 'Remove this suppression', edits: [{ range: wholeComment(text, suppression.range), newText: '' }] };
   }

@@ -2,14 +2,14 @@
 
 import { bindingOf, callBehind } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
-import { namesThisNode } from '../../../analysis/values/known-functions';
+import { isOwnNodeCall } from '../../../analysis/values/known-functions';
 import { nodeStatesOf, type Origin, originsOf } from '../../../analysis/values/origins';
 import { type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
+import { hasAnyEffect } from '../../../libraries/functions';
 
 /** A call that adds one or more nodes to a hash ring. */
-export interface RingFilling {
+export interface RingInsertion {
   readonly call: Call;
   /** A list of nodes, or a single node. */
   readonly nodes: Expr;
@@ -17,8 +17,8 @@ export interface RingFilling {
   readonly ring?: Expr | undefined;
 }
 
-const adds = /^(?:add_node|add_nodes|set_nodes)$/;
-const makes = /^(?:new|make|start_link)$/;
+const addNodesPattern = /^(?:add_node|add_nodes|set_nodes)$/;
+const createRingPattern = /^(?:new|make|start_link)$/;
 
 /** Whether the module is a hash ring: from `libring` or `ex_hash_ring`, `:hash_ring`, or any module whose name ends in `Ring`. */
 function isRingModule(module: string | undefined): boolean {
@@ -26,34 +26,34 @@ function isRingModule(module: string | undefined): boolean {
 }
 
 /** Calls that put nodes into a ring, in the order of the text. */
-export function ringFillingsOf(file: FileFacts): readonly RingFilling[] {
-  const found: RingFilling[] = [];
+export function ringInsertionsIn(file: FileFacts): readonly RingInsertion[] {
+  const found: RingInsertion[] = [];
   for (const e of file.exprs) {
     if (e.kind !== 'call' || !isRingModule(e.module) || e.local) continue;
     const [first, second] = e.args;
-    if (adds.test(e.name) && first && second) found.push({ call: e, nodes: second, ring: first });
+    if (addNodesPattern.test(e.name) && first && second) found.push({ call: e, nodes: second, ring: first });
     // Skip a `libring` ring with `monitor_nodes`, which adds the local node itself.
-    else if (makes.test(e.name) && first && !e.args.some((arg) => keywordValue(arg, 'monitor_nodes')))
+    else if (createRingPattern.test(e.name) && first && !e.args.some((arg) => keywordValue(arg, 'monitor_nodes')))
       found.push(...e.args.map((arg) => ({ call: e, nodes: keywordValue(arg, 'nodes') ?? arg })));
   }
   return found;
 }
 
 /** Returns the `Node.list`-like call behind `nodes`, if `nodes` certainly covers all other nodes but not this one. */
-export function othersIn(file: FileFacts, nodes: Expr): Call | undefined {
+export function otherNodesCallBehind(file: FileFacts, nodes: Expr): Call | undefined {
   const origins = originsOf(file, nodes);
   const [first, ...more] = origins;
-  if (first?.kind !== 'nodes' || more.length > 0 || first.self || first.counted || !namesOthers(first)) return undefined;
-  return !first.part || isEachOf(file, nodes, first.at) ? first.at : undefined;
+  if (first?.kind !== 'nodes' || more.length > 0 || first.self || first.counted || !listsOtherNodes(first)) return undefined;
+  return !first.part || iteratesOver(file, nodes, first.at) ? first.at : undefined;
 }
 
-function namesOthers({ at }: Extract<Origin, { kind: 'nodes' }>): boolean {
-  if (at.module !== 'Node' && at.module !== ':erlang') return doesAny(at, 'lists nodes');
+function listsOtherNodes({ at }: Extract<Origin, { kind: 'nodes' }>): boolean {
+  if (at.module !== 'Node' && at.module !== ':erlang') return hasAnyEffect(at, 'lists nodes');
   return nodeStatesOf(at).every((state) => state === 'visible' || state === 'connected');
 }
 
 /** Whether `node` is a loop variable over the whole, unfiltered `list`. */
-function isEachOf(file: FileFacts, node: Expr, list: Call): boolean {
+function iteratesOver(file: FileFacts, node: Expr, list: Call): boolean {
   const source = bindingOf(file, node)?.source;
   return source?.from === 'element' && source.path.length === 0 && definitionOf(file, source.expr) === list;
 }
@@ -67,8 +67,8 @@ export function isEmptyRing(file: FileFacts, ring: Expr): boolean {
   const made = behind && isRingModule(behind.module) ? behind : definitionOf(file, ring);
   if (made?.kind !== 'call' || !isRingModule(made.module)) return false;
   const [first] = made.args;
-  if (adds.test(made.name)) return first !== undefined && isEmptyRing(file, first);
-  return makes.test(made.name) && made.args.every((arg) => isSetting(arg));
+  if (addNodesPattern.test(made.name)) return first !== undefined && isEmptyRing(file, first);
+  return createRingPattern.test(made.name) && made.args.every((arg) => isSetting(arg));
 }
 
 /** Whether a constructor argument is only a setting: a number, a name, or options without `nodes:`. */
@@ -79,11 +79,11 @@ function isSetting(e: Expr): boolean {
 
 /** Whether the module uses `node()` outside an equality test. It may then add this node to the ring there. */
 export function mentionsThisNode(file: FileFacts, module: ModuleDef | undefined): boolean {
-  return mentioning(file).has(module);
+  return modulesMentioningThisNode(file).has(module);
 }
 
-const mentioning = onceFor((file: FileFacts) => {
+const modulesMentioningThisNode = onceFor((file: FileFacts) => {
   const isCompared = (by: Expr | undefined): boolean => by?.kind === 'binary' && /^[!=]==?$/.test(by.operator);
-  const mentions = file.exprs.filter((e) => namesThisNode(e) && !isCompared(parentOf(file, e)));
+  const mentions = file.exprs.filter((e) => isOwnNodeCall(e) && !isCompared(parentOf(file, e)));
   return new Set(mentions.map((e) => moduleOf(file, e)));
 });

@@ -3,9 +3,9 @@
 import { argumentsFor } from '../../../analysis/calls/value-composition';
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { plain } from '../../../analysis/summaries/summary';
+import { utilityModules } from '../../../analysis/summaries/summary';
 import { definitionsOf, inputsOf } from '../../../analysis/values/data-flow';
-import { each } from '../../../analysis/values/flow/parts';
+import { withPath } from '../../../analysis/values/flow/parts';
 import { placeRead } from '../../../analysis/values/flow/places';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Call, calledName, children, type Expr, isAtom, keywordValue } from '../../../elixir/ir';
@@ -29,11 +29,11 @@ const eagerReads = defineFlow('node lists that are read at once', {
     if (e.kind === 'binary' && e.operator === '||') return [[e.left, []]];
     const joined = (e.kind === 'binary' && e.operator === '++') || (e.kind === 'call' && e.name === 'concat') ? children(e) : [];
     if (joined.some(isNodeList) && joined.some((part) => !isNodeList(part) && part.kind !== 'list')) return [];
-    if (e.kind !== 'call') return each([...inputsOf(file, e), ...definitionsOf(file, e), ...(argumentsFor(file, e) ?? [])], []);
-    if (!plain.has(e.module ?? '')) return undefined;
-    return each(/^(?:get|put_new)$/.test(e.name) ? e.args.slice(0, 1) : e.args, []);
+    if (e.kind !== 'call') return withPath([...inputsOf(file, e), ...definitionsOf(file, e), ...(argumentsFor(file, e) ?? [])], []);
+    if (!utilityModules.has(e.module ?? '')) return undefined;
+    return withPath(/^(?:get|put_new)$/.test(e.name) ? e.args.slice(0, 1) : e.args, []);
   },
-  besides: (_file, e) => (e.kind === 'call' && e.name === 'child_spec' ? each(e.args, []) : []),
+  besides: (_file, e) => (e.kind === 'call' && e.name === 'child_spec' ? withPath(e.args, []) : []),
 });
 
 /** The call that lists the connected nodes for a value: `Node.list/0`, or a function of another file that returns its result. */

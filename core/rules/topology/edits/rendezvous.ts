@@ -3,7 +3,7 @@
 import { type FileFacts, functionClauseOf, isInCapture } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
-import { withoutLeftovers } from '../../../lint/edits/leftovers';
+import { removeUnusedCode } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import type { TextEdit } from '../../../text/positions';
 
@@ -22,6 +22,6 @@ export function rendezvousEdits(file: FileFacts, pick: Call, list: Expr, key: Ex
     staysPiped
       ? replaceCode(file, { start: pick.callee.start, end: pick.range.end }, `Enum.max_by(${score})`)
       : replaceCode(file, pick.range, pick.name === 'fetch' ? `{:ok, ${owner}}` : owner),
-    ...withoutLeftovers(file, [pick], [list, key]),
+    ...removeUnusedCode(file, [pick], [list, key]),
   ];
 }

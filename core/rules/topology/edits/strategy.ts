@@ -6,7 +6,7 @@ import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, statementsOf } from '../../../elixir/ir';
 import { codeOf, replaceCode, suggestFix } from '../../../lint/edits/code';
-import { withoutLeftovers } from '../../../lint/edits/leftovers';
+import { removeUnusedCode } from '../../../lint/edits/leftovers';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 
@@ -18,7 +18,7 @@ export function connectAllSuggestions(file: FileFacts, nodes: Expr): readonly Su
     const found = isDifference ? value.args[0] : value.kind === 'binary' && value.operator === '--' ? value.left : undefined;
     if (!found || functionClauseOf(file, found) !== functionClauseOf(file, use)) continue;
     const edit = replaceCode(file, use.range, codeOf(file, found.range));
-    return suggestFix('Connect to all discovered nodes', edit, ...withoutLeftovers(file, [use], [found]));
+    return suggestFix('Connect to all discovered nodes', edit, ...removeUnusedCode(file, [use], [found]));
   }
   return [];
 }

@@ -12,7 +12,7 @@ export interface Changes {
 }
 
 /** A call through a variable. `null` means unknown. */
-export interface Dynamic {
+export interface DynamicCall {
   readonly name: string | null;
   readonly arity: number | null;
 }
@@ -26,7 +26,7 @@ interface References {
   readonly mentions: readonly string[];
   /** The atoms in the code, as Elixir prints them: `:buy`. */
   readonly atoms: readonly string[];
-  readonly dynamic: readonly Dynamic[];
+  readonly dynamic: readonly DynamicCall[];
 }
 
 /** A function of a compiled module, with all its arities merged. */
@@ -56,7 +56,7 @@ export interface CompiledModule {
 }
 
 /** A definition, test or other top-level form in a source file. The module names that it references may be unexpanded aliases. */
-export interface Unit extends References {
+export interface SourceUnit extends References {
   /** The enclosing module. Empty outside any module. */
   readonly module: string;
   /** Empty if `kind` is `body`. */
@@ -71,7 +71,7 @@ export interface Unit extends References {
   readonly requests: readonly { readonly path: string | null; readonly isSure: boolean }[];
 }
 
-export interface Names {
+export interface AliasesAndImports {
   /** Pairs of `[alias, full name]`. */
   readonly aliases: readonly (readonly [string, string])[];
   readonly imports: readonly string[];
@@ -79,10 +79,10 @@ export interface Names {
 
 export interface SourceFile {
   readonly path: string;
-  readonly units: readonly Unit[];
-  readonly names: Names;
+  readonly units: readonly SourceUnit[];
+  readonly names: AliasesAndImports;
   /** The aliases and imports inside a `quote`, which macros inject into other files. */
-  readonly quoted: Names;
+  readonly quoted: AliasesAndImports;
   /** Whether the file failed to parse. */
   readonly isBroken: boolean;
 }

@@ -3,7 +3,7 @@
  * files counts as unchanged.
  */
 import type { SourceFile } from './code';
-import { expand, unitNode } from './graph';
+import { expandAliases, unitNode } from './graph';
 
 function signatures(files: readonly SourceFile[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
@@ -13,7 +13,7 @@ function signatures(files: readonly SourceFile[]): ReadonlyMap<string, string> {
       const node = unitNode(file, unit);
       // Include resolved aliases and attribute values: if they change, the same text means something else.
       const names = [...unit.calls.map(([module]) => module), ...unit.mentions];
-      const modules = names.flatMap((name) => [...expand(name, unit.module, file.names.aliases)].sort());
+      const modules = names.flatMap((name) => [...expandAliases(name, unit.module, file.names.aliases)].sort());
       const values = unit.locals.flatMap((name) => attributes.get(`${unit.module} ${name}`) ?? []);
       if (unit.kind === 'attribute') attributes.set(node, unit.digest);
       found.set(node, `${found.get(node) ?? ''}${[unit.digest, ...modules, ...values].join()};`);

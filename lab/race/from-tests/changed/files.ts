@@ -1,7 +1,7 @@
 /** Classifies what a changed file can affect, from its path alone. Paths are relative to the project root, and may start with `..`. */
 import path from 'node:path';
 
-export interface Places {
+export interface ProjectDirectories {
   /** The directories of the user's own applications. `.` is the project root. */
   readonly applications: readonly string[];
   /** The `deps` directory, and the directory of each path dependency. */
@@ -17,7 +17,7 @@ export interface Places {
  * - `data`: the code that mentions the file or was compiled from it, or everything if there is none.
  * - `named`: only the code that mentions the file or was compiled from it.
  */
-export type Effect = 'all' | 'tests' | 'code' | 'data' | 'named' | 'none';
+export type ChangeScope = 'all' | 'tests' | 'code' | 'data' | 'named' | 'none';
 
 export const isElixir = (file: string) => /\.exs?$/.test(file);
 
@@ -28,14 +28,14 @@ export function pathIn(directory: string, file: string): string | undefined {
 }
 
 /** The innermost application that holds the file. */
-export function applicationOf(file: string, { applications }: Pick<Places, 'applications'>): string | undefined {
+export function applicationOf(file: string, { applications }: Pick<ProjectDirectories, 'applications'>): string | undefined {
   const holding = applications.filter((directory) => pathIn(directory, file) !== undefined);
   return holding.sort((a, b) => (pathIn(a, file)?.length ?? 0) - (pathIn(b, file)?.length ?? 0))[0];
 }
 
-const isOfOtherEnvironment = (name: string) => /^(?:dev|prod|staging|releases)(?:\.secret)?\.exs$/.test(name);
+const isOtherEnvConfig = (name: string) => /^(?:dev|prod|staging|releases)(?:\.secret)?\.exs$/.test(name);
 
-export function effectOf(file: string, places: Places): Effect {
+export function changeScopeOf(file: string, places: ProjectDirectories): ChangeScope {
   const name = path.basename(file);
   const application = applicationOf(file, places);
   const inner = application === undefined ? pathIn('.', file) : pathIn(application, file);
@@ -44,7 +44,7 @@ export function effectOf(file: string, places: Places): Effect {
   const dependency = places.dependencies.find((directory) => pathIn(directory, file) !== undefined);
   const isInDependency = dependency !== undefined && (application === undefined || pathIn(dependency, application) === undefined);
   if (isInDependency) return pathIn(dependency, file)?.startsWith('test/') || name.endsWith('.md') ? 'none' : 'all';
-  if (pathIn(places.config, file) !== undefined || inner?.startsWith('config/')) return isOfOtherEnvironment(name) ? 'named' : 'all';
+  if (pathIn(places.config, file) !== undefined || inner?.startsWith('config/')) return isOtherEnvConfig(name) ? 'named' : 'all';
   const isAbove = pathIn(path.dirname(file), '.') !== undefined;
   if ((isAbove || inner === name) && /^(?:mix\.lock|\.env(?:\.test|\.local|rc)?|\.tool-versions)$/.test(name)) return 'all';
   if (inner === undefined) return 'named';
@@ -58,16 +58,16 @@ export function effectOf(file: string, places: Places): Effect {
 }
 
 /** Whether a file can matter only if code names it, wherever the applications and dependencies turn out to be. */
-export function isInert(file: string): boolean {
+export function isDocOrAsset(file: string): boolean {
   if (/(?:^|\/)(?:lib|priv|test|config|src|native)\//.test(file) || isElixir(file)) return false;
   return /\.(?:md|txt|png|jpe?g|gif|svg)$/.test(file) || /(?:^|\/)(?:\.github|assets|docs)\//.test(file);
 }
 
 /** Whether the text of the Elixir file `source` has the name of `file` at the end of a string. */
-export function names(source: string, text: string, file: string): boolean {
+export function mentionsFile(source: string, text: string, file: string): boolean {
   const name = path.basename(file);
   // Ignore routine mentions: config files name assets and other environments' files, and `mix.exs` names the docs.
   if (/(?:^|\/)(?:assets|static)\//.test(file) || (path.basename(source) === 'mix.exs' && /\.md$|^LICENSE/.test(name))) return false;
-  if (isOfOtherEnvironment(name) && isOfOtherEnvironment(path.basename(source))) return false;
+  if (isOtherEnvConfig(name) && isOtherEnvConfig(path.basename(source))) return false;
   return text.includes(`"${name}"`) || text.includes(`/${name}"`);
 }

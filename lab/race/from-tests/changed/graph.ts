@@ -2,7 +2,7 @@
  * The project's call graph. A node is `Shop buy` for all arities of a function, `Shop @limit` for an attribute, and `Shop ` for the rest of
  * the module body, on which all its functions depend. Calls come from compiled code; sources add macros, attributes and tests.
  */
-import type { CompiledFunction, CompiledModule, Dynamic, ProjectCode, SourceFile, Unit } from './code';
+import type { CompiledFunction, CompiledModule, DynamicCall, ProjectCode, SourceFile, SourceUnit } from './code';
 import { mayMatch } from './routes';
 
 export const nodeOf = (module: string, name = '') => `${module} ${name}`;
@@ -10,7 +10,7 @@ export const nodeOf = (module: string, name = '') => `${module} ${name}`;
 export const moduleOfNode = (node: string) => node.slice(0, node.indexOf(' '));
 
 /** Returns the graph node of a source unit. Code outside any module uses the file path as its module. */
-export const unitNode = ({ path }: SourceFile, { module, name }: Unit) => nodeOf(module || encodeURI(path), name);
+export const unitNode = ({ path }: SourceFile, { module, name }: SourceUnit) => nodeOf(module || encodeURI(path), name);
 
 export class Edges {
   readonly #forward = new Map<string, Set<string>>();
@@ -23,16 +23,16 @@ export class Edges {
 
   /** Returns `nodes` and every node reachable from them, along edges that `follows` accepts. */
   from(nodes: Iterable<string>, follows?: (known: string, next: string) => boolean): Set<string> {
-    return closure(this.#forward, nodes, follows);
+    return transitiveClosure(this.#forward, nodes, follows);
   }
 
   /** Returns `nodes` and every node that can reach them. */
   to(nodes: Iterable<string>, follows?: (known: string, next: string) => boolean): Set<string> {
-    return closure(this.#backward, nodes, follows);
+    return transitiveClosure(this.#backward, nodes, follows);
   }
 }
 
-function closure(
+function transitiveClosure(
   edges: ReadonlyMap<string, ReadonlySet<string>>,
   nodes: Iterable<string>,
   follows: (known: string, next: string) => boolean = () => true,
@@ -43,16 +43,16 @@ function closure(
 }
 
 /** Pseudo-nodes for groups of functions: a module's public functions, its macro-generated functions, and all functions with one name. */
-export const whole = (module: string) => nodeOf(module, '(whole)');
-const generated = (module: string) => nodeOf(module, '(generated)');
-const named = ({ name, arity }: Dynamic) => nodeOf('(any)', `${name ?? ''}/${arity ?? ''}`);
-const pipelines = nodeOf('(any)', 'request');
-const allRoutes = nodeOf('(any)', 'route');
+export const allFunctionsNode = (module: string) => nodeOf(module, '(whole)');
+const generatedFunctionsNode = (module: string) => nodeOf(module, '(generated)');
+const dynamicCallNode = ({ name, arity }: DynamicCall) => nodeOf('(any)', `${name ?? ''}/${arity ?? ''}`);
+const pipelinesNode = nodeOf('(any)', 'request');
+const allRoutesNode = nodeOf('(any)', 'route');
 
-const isEntrance = (module?: CompiledModule) => module?.kind === 'router' || module?.kind === 'endpoint';
+const isRouterOrEndpoint = (module?: CompiledModule) => module?.kind === 'router' || module?.kind === 'endpoint';
 
 /** Returns every module that `name` may refer to under the given aliases. */
-export function expand(name: string, module: string, aliases: SourceFile['names']['aliases']): readonly string[] {
+export function expandAliases(name: string, module: string, aliases: SourceFile['names']['aliases']): readonly string[] {
   const found = new Set([name]);
   // Repeat, because an alias's target may itself start with an alias.
   for (let round = 0; round < 3; round++)
@@ -90,7 +90,7 @@ export class Graph {
       aliases: files.flatMap(({ quoted }) => quoted.aliases),
       imports: files.flatMap(({ quoted, names, units }) =>
         quoted.imports.flatMap((name) =>
-          [...new Set(units.map(({ module }) => module))].flatMap((module) => expand(name, module, names.aliases)),
+          [...new Set(units.map(({ module }) => module))].flatMap((module) => expandAliases(name, module, names.aliases)),
         ),
       ),
     };
@@ -110,12 +110,12 @@ export class Graph {
     // Add edges from the old sources too: the change may have removed a callback, or an attribute that a macro read.
     for (const { units } of former)
       for (const { module, name, kind } of units) {
-        if (kind === 'public') this.all.add(whole(module), nodeOf(module, name));
+        if (kind === 'public') this.all.add(allFunctionsNode(module), nodeOf(module, name));
         if (kind === 'attribute' && !units.some((unit) => unit.module === module && unit.locals.includes(name)))
           this.#call(nodeOf(module), nodeOf(module, name));
       }
-    for (const { modules: targets } of this.#routes) for (const target of targets) this.all.add(allRoutes, whole(target));
-    this.all.add(allRoutes, pipelines);
+    for (const { modules: targets } of this.#routes) for (const target of targets) this.all.add(allRoutesNode, allFunctionsNode(target));
+    this.all.add(allRoutesNode, pipelinesNode);
     for (const { key, modules: values } of code.configured) for (const value of values) this.#mention(nodeOf(key), value);
     this.ambient = this.#ambient();
   }
@@ -153,22 +153,22 @@ export class Graph {
   #mention(from: string, name: string, atoms: readonly string[] = [], isWeak = this.modules.get(name)?.kind === 'struct'): void {
     const module = this.modules.get(name);
     // Verified routes mention the router and the endpoint everywhere, but only a request runs them.
-    if (isEntrance(module) && (moduleOfNode(from) === name || !isEntrance(this.modules.get(moduleOfNode(from))))) return;
-    this.all.add(from, isWeak && !module?.hasBehaviour ? generated(name) : whole(name));
+    if (isRouterOrEndpoint(module) && (moduleOfNode(from) === name || !isRouterOrEndpoint(this.modules.get(moduleOfNode(from))))) return;
+    this.all.add(from, isWeak && !module?.hasBehaviour ? generatedFunctionsNode(name) : allFunctionsNode(name));
     for (const atom of atoms) if (this.#defined.has(nodeOf(name, atom.slice(1)))) this.all.add(from, nodeOf(name, atom.slice(1)));
   }
 
   #addModule(module: CompiledModule): void {
     const { name, implements: type } = module;
-    this.all.add(whole(name), generated(name));
-    this.all.add(generated(name), nodeOf(name));
-    if (type !== null) this.all.add(generated(type), whole(name));
-    if (isEntrance(module)) this.all.add(pipelines, whole(name));
+    this.all.add(allFunctionsNode(name), generatedFunctionsNode(name));
+    this.all.add(generatedFunctionsNode(name), nodeOf(name));
+    if (type !== null) this.all.add(generatedFunctionsNode(type), allFunctionsNode(name));
+    if (isRouterOrEndpoint(module)) this.all.add(pipelinesNode, allFunctionsNode(name));
     // A controller or LiveView is reached only by a request that matches its route. The paths of a forwarded-to router are relative, so all
     // its targets count.
     const isForwarded = this.#routes.some(({ modules }) => modules.includes(name));
     const routed = new Set(module.routes.flatMap(({ modules }) => modules));
-    if (isForwarded) for (const target of routed) this.all.add(whole(name), whole(target));
+    if (isForwarded) for (const target of routed) this.all.add(allFunctionsNode(name), allFunctionsNode(target));
     // A pipeline runs the modules that it mentions. The router's other functions mention route targets only for lookups or compile-time
     // checks.
     const looksUp = (each: CompiledFunction) => module.kind === 'endpoint' || each.name.startsWith('__');
@@ -179,14 +179,14 @@ export class Graph {
     const { name, arities, calls, locals, mentions, atoms, applies, dynamic } = compiled;
     const node = nodeOf(module.name, name);
     const isWritten = this.written.has(node);
-    const isWeb = module.kind === 'web' || isEntrance(module);
+    const isWeb = module.kind === 'web' || isRouterOrEndpoint(module);
     this.#call(node, nodeOf(module.name));
-    if (arities.length > 0) this.all.add(isWritten ? whole(module.name) : generated(module.name), node);
+    if (arities.length > 0) this.all.add(isWritten ? allFunctionsNode(module.name) : generatedFunctionsNode(module.name), node);
     if (!isWeb || (isWritten && !name.startsWith('handle_'))) for (const arity of arities) this.#export(node, name, arity);
     for (const local of locals) this.#call(node, nodeOf(module.name, local));
     for (const [target, called] of calls) if (!routed.has(target)) this.#call(node, nodeOf(target, called));
-    for (const target of applies) this.all.add(node, whole(target));
-    if (isWritten || !isWeb) for (const call of dynamic) this.all.add(node, named(call));
+    for (const target of applies) this.all.add(node, allFunctionsNode(target));
+    if (isWritten || !isWeb) for (const call of dynamic) this.all.add(node, dynamicCallNode(call));
     for (const target of mentions) {
       // In handwritten code, a module's own name may come from `Logger`, so it is a weak mention. Generated code mentions it to pass it to
       // a library.
@@ -203,7 +203,7 @@ export class Graph {
       { name, arity: null },
       { name: null, arity: null },
     ])
-      this.all.add(named(call), node);
+      this.all.add(dynamicCallNode(call), node);
   }
 
   #addFile(file: SourceFile): void {
@@ -214,7 +214,7 @@ export class Graph {
       const known = resolved.get(nodeOf(module, name));
       if (known) return known;
       const outer = module.split('.').map((_, index, parts) => `${parts.slice(0, index + 1).join('.')}.${name}`);
-      const found = [...expand(name, module, aliases), ...outer].filter((each) => this.#known.has(each));
+      const found = [...expandAliases(name, module, aliases), ...outer].filter((each) => this.#known.has(each));
       resolved.set(nodeOf(module, name), found);
       return found;
     };
@@ -226,7 +226,7 @@ export class Graph {
       // Assume that a macro reads an attribute that the module's code does not, so the whole module depends on it.
       if (unit.kind === 'attribute' && !read.has(node)) this.#call(nodeOf(module), node);
       if (!this.modules.has(module) && unit.kind !== 'test') {
-        this.all.add(whole(module), node);
+        this.all.add(allFunctionsNode(module), node);
         if (unit.kind === 'public') for (let arity = 0; arity < 10; arity++) this.#export(node, unit.name, arity);
       }
       this.#addUnit(node, unit, (name) => resolve(name, unit.module), imports);
@@ -237,7 +237,7 @@ export class Graph {
         for (const unit of file.units) if (unit.kind === 'body') this.#call(nodeOf(name), unitNode(file, unit));
   }
 
-  #addUnit(node: string, unit: Unit, resolve: (name: string) => readonly string[], imports: readonly string[]): void {
+  #addUnit(node: string, unit: SourceUnit, resolve: (name: string) => readonly string[], imports: readonly string[]): void {
     const module = moduleOfNode(node);
     const isTesting = this.testing.has(module);
     // In a test module's body, an atom may name a local function: `setup :log_in`.
@@ -250,15 +250,15 @@ export class Graph {
     for (const target of targets) this.#call(node, target);
     if (!isTesting) return;
 
-    for (const call of unit.dynamic) this.all.add(node, named(call));
+    for (const call of unit.dynamic) this.all.add(node, dynamicCallNode(call));
     for (const target of unit.mentions.flatMap(resolve)) this.#mention(node, target, unit.atoms);
-    if (targets.some((target) => isEntrance(this.modules.get(moduleOfNode(target))) && / (?:call|url)$/.test(target)))
-      this.all.add(node, allRoutes);
+    if (targets.some((target) => isRouterOrEndpoint(this.modules.get(moduleOfNode(target))) && / (?:call|url)$/.test(target)))
+      this.all.add(node, allRoutesNode);
     for (const { path, isSure } of unit.requests) {
       const routes = path === null ? [] : this.#routes.filter((route) => (path === 'form' ? route.takesForms : mayMatch(route.path, path)));
       // A definite request that matches no route may reach any route, because a plug can rewrite the path.
-      if (routes.length > 0 || isSure) this.all.add(node, routes.length > 0 ? pipelines : allRoutes);
-      for (const target of routes.flatMap(({ modules }) => modules)) this.all.add(node, whole(target));
+      if (routes.length > 0 || isSure) this.all.add(node, routes.length > 0 ? pipelinesNode : allRoutesNode);
+      for (const target of routes.flatMap(({ modules }) => modules)) this.all.add(node, allFunctionsNode(target));
     }
   }
 }

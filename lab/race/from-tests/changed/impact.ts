@@ -3,8 +3,8 @@ import type { Place } from '../../../history/place';
 import type { CallEvent } from '../recording';
 import type { ProjectCode, SourceFile } from './code';
 import { editedNodes } from './edits';
-import { applicationOf, effectOf, type Places } from './files';
-import { Graph, moduleOfNode, nodeOf, unitNode, whole } from './graph';
+import { applicationOf, changeScopeOf, type ProjectDirectories } from './files';
+import { allFunctionsNode, Graph, moduleOfNode, nodeOf, unitNode } from './graph';
 
 export interface ChangedFile {
   readonly path: string;
@@ -13,7 +13,7 @@ export interface ChangedFile {
 }
 
 /** Structs that other code builds and that, as an argument, determine what a call does. */
-const builders = ['Ecto.Changeset', 'Ecto.Multi', 'Ecto.Query'];
+const ectoBuilderStructs = ['Ecto.Changeset', 'Ecto.Multi', 'Ecto.Query'];
 
 /** Converts `Shop.buy` or `Shop.buy/2` to the graph node `Shop buy`. */
 const nodeOfName = (name: string) => name.replace(/\/\d+$/, '').replace(/\.(?=[^.]*$)/, ' ');
@@ -42,14 +42,14 @@ export class Impact {
   constructor(
     private readonly code: ProjectCode,
     changedFiles: readonly ChangedFile[],
-    private readonly places: Places,
+    private readonly places: ProjectDirectories,
   ) {
     const graph = new Graph(code);
     this.#graph = graph;
     this.#files = new Map(code.files.map((file) => [file.path, file]));
     const paths = new Set(changedFiles.map(({ path }) => path));
     const present = code.files.filter(({ path }) => paths.has(path));
-    const former = code.former.filter(({ path }) => this.#files.has(path) || effectOf(path, places) === 'code');
+    const former = code.former.filter(({ path }) => this.#files.has(path) || changeScopeOf(path, places) === 'code');
     for (const node of editedNodes(former, present)) this.#changed.add(node);
     const [global] = changedFiles.filter((file) => this.#addFile(file));
     const ambient = [...this.#changed].find((node) => graph.ambient.has(node));
@@ -71,7 +71,7 @@ export class Impact {
   #addFile({ path, namedBy }: ChangedFile, isNamed = false): boolean {
     const { code, places } = this;
     const isSource = code.tests.includes(path) || code.modules.some((module) => module.path === path && /\.exs?$/.test(path));
-    const effect = isSource ? 'code' : effectOf(path, places);
+    const effect = isSource ? 'code' : changeScopeOf(path, places);
     // A file of test support that is not compiled is loaded by the test helper, which may do anything with it.
     if (effect === 'tests' || (!isSource && this.#files.has(path))) {
       const application = applicationOf(path, places);
@@ -109,7 +109,7 @@ export class Impact {
     const module = moduleOfNode(node);
     if (this.all !== undefined || this.#reaching.has(node) || !this.#graph.modules.has(module)) return true;
     // An undefined function may be a resource's action, which a library runs using anything that the module declares.
-    return !this.#graph.isDefined(node) && this.#reaching.has(whole(module));
+    return !this.#graph.isDefined(node) && this.#reaching.has(allFunctionsNode(module));
   }
 
   /** Whether a recorded call can run changed code, or uses arguments or rows that changed code produced. */
@@ -121,7 +121,7 @@ export class Impact {
     // of a request are unknown.
     if (typeof argumentsText !== 'string' || check || request) return true;
     const modules = argumentsText.match(/\b[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
-    return modules.some((each) => builders.includes(each) || this.#reaching.has(nodeOf(each))) || this.#isInChangedTest(place);
+    return modules.some((each) => ectoBuilderStructs.includes(each) || this.#reaching.has(nodeOf(each))) || this.#isInChangedTest(place);
   }
 
   #isInChangedTest(place: Place | null | undefined): boolean {

@@ -4,25 +4,28 @@ import path from 'node:path';
 import type { Project } from '../../../nodes/project';
 import { request } from '../../../nodes/protocol';
 import type { Vm } from '../../../nodes/vm';
-import type { Change, Code, Plan, Scenario, WriteGroup } from '../../scenario';
+import type { ApplicationCode, Change, Plan, Scenario, WriteGroup } from '../../scenario';
 import type { RecordedEvent } from '../recording';
 import type { Changes, ProjectCode } from './code';
-import { isElixir, isInert, names, type Places, pathIn } from './files';
+import { isDocOrAsset, isElixir, mentionsFile, type ProjectDirectories, pathIn } from './files';
 import { type ChangedFile, Impact } from './impact';
 
-export const describe = request<{ former: readonly { path: string; text: string }[] }, ProjectCode>('Netsplit.Reach', 'describe');
+export const describeProjectCode = request<{ former: readonly { path: string; text: string }[] }, ProjectCode>(
+  'Netsplit.Reach',
+  'describe',
+);
 
 function changedFiles({ files, sources }: Changes, root: string): readonly ChangedFile[] {
   const changed = files.map(({ file }) => ({ path: path.relative(root, file), namedBy: [] as string[] }));
   const data = changed.filter((file) => !file.path.endsWith('.ex') && !file.path.endsWith('_test.exs'));
   for (const source of data.length > 0 ? sources : []) {
     const text = textOf(source);
-    for (const file of data) if (names(source, text, file.path)) file.namedBy.push(path.relative(root, source));
+    for (const file of data) if (mentionsFile(source, text, file.path)) file.namedBy.push(path.relative(root, source));
   }
   return changed;
 }
 
-export function placesOf({ root, applications, dependencySources, config }: Project): Places {
+export function projectDirectoriesOf({ root, applications, dependencySources, config }: Project): ProjectDirectories {
   const relative = (file: string) => path.relative(root, file) || '.';
   return {
     applications: applications.map(({ directory }) => relative(directory)),
@@ -43,7 +46,7 @@ function textOf(file: string): string {
 /** Returns an empty plan, without compiling, if only docs or assets changed and no code mentions them. Otherwise `undefined`. */
 export function planWithoutCode(changes: Changes, root: string): Plan | undefined {
   const files = changedFiles(changes, root);
-  if (files.some((file) => !isInert(file.path) || file.namedBy.length > 0)) return undefined;
+  if (files.some((file) => !isDocOrAsset(file.path) || file.namedBy.length > 0)) return undefined;
   const { since, commit } = changes;
   return { scenarios: [], change: { since, commit, files: files.map((file) => file.path), code: [], scenariosLeftOut: [] } };
 }
@@ -86,9 +89,9 @@ export class ChangeSelection {
     const former = changes.files.flatMap(({ file, before }) =>
       before !== undefined && isElixir(file) ? [{ path: relative(file), text: before }] : [],
     );
-    const code = await vm.call(describe, { former });
+    const code = await vm.call(describeProjectCode, { former });
     const files = changedFiles(changes, project.root);
-    const impact = new Impact(code, files, placesOf(project));
+    const impact = new Impact(code, files, projectDirectoriesOf(project));
     const { since, commit } = changes;
     return new ChangeSelection(impact, { since, commit, files: files.map((file) => file.path) }, code.tests, asked);
   }
@@ -106,7 +109,7 @@ export class ChangeSelection {
   }
 
   /** The plan of a run in which no test was recorded. */
-  withoutTests({ writers }: Code): Plan {
+  withoutTests({ writers }: ApplicationCode): Plan {
     return this.narrow({ scenarios: [], code: { writers }, unexercised: writers });
   }
 

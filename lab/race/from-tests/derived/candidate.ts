@@ -8,20 +8,20 @@ import type { Substitution } from './substitution';
 
 export type RowsOf = (call: CallEvent) => Rows;
 
-export interface Changed {
+export interface SubstitutedCall {
   readonly call: CallEvent;
   readonly substitution?: Substitution;
 }
 
-export interface Draft {
+export interface PairDraft {
   /** The recorded call whose snapshot both calls start from. */
   readonly start: CallEvent;
   /** Chooses the rows to leave out. */
   without?(rows: Rows): readonly Row[];
   /** Rows to start from in place of those of `start`. */
   readonly snapshot?: Snapshot;
-  readonly a: Changed;
-  readonly b: Changed;
+  readonly a: SubstitutedCall;
+  readonly b: SubstitutedCall;
 }
 
 export interface Candidate {
@@ -31,5 +31,5 @@ export interface Candidate {
   /** A lower rank means that the pair is more likely to fail. */
   readonly rank: number;
   /** Builds the pairs lazily, only for candidates within the budget. Empty if the recorded rows do not allow any. */
-  drafts(): readonly Draft[];
+  drafts(): readonly PairDraft[];
 }

@@ -2,16 +2,16 @@
  * Pairs a call with the same call on a copy of a row that its arguments refer to: the last two lines of an order, or another user with the
  * same voucher.
  */
-import type { Candidate, Draft, RowsOf } from './candidate';
+import type { Candidate, PairDraft, RowsOf } from './candidate';
 import { copyRows } from './copy-rows';
-import { type Row, type Rows, renaming, stateOf } from './rows';
-import { cheapest, groupedBy, overlaps, type Sample } from './samples';
+import { type Row, type Rows, retargetReference, stateOf } from './rows';
+import { groupedBy, minByCost, overlaps, type Sample } from './samples';
 
-const mostOfRequest = 2;
-const mostChildren = 10;
+const maxCopiesPerRequest = 2;
+const maxChildRows = 10;
 
 /** `samples` are calls that succeeded. */
-export function copiesOf(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
+export function copiedRowCandidates(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
   const deciding = samples.filter(({ reads, writes, searches }) => overlaps(reads, writes) && (searches.size > 0 || reads.size > 1));
   return groupedBy(deciding, ({ request }) => request).flatMap((own) => {
     const found = own.flatMap((sample) => {
@@ -25,8 +25,8 @@ export function copiesOf(samples: readonly Sample[], rowsOf: RowsOf): readonly C
         return [{ key, kind: 'copy' as const, rank, cost, drafts: () => draftsOf(sample, index, rowsOf(sample.call)) }];
       });
     });
-    const best = groupedBy(found, ({ key }) => key).flatMap((group) => cheapest(group, ({ cost }) => cost) ?? []);
-    return best.sort((x, y) => x.rank - y.rank).slice(0, mostOfRequest);
+    const best = groupedBy(found, ({ key }) => key).flatMap((group) => minByCost(group, ({ cost }) => cost) ?? []);
+    return best.sort((x, y) => x.rank - y.rank).slice(0, maxCopiesPerRequest);
   });
 }
 
@@ -34,7 +34,7 @@ export function copiesOf(samples: readonly Sample[], rowsOf: RowsOf): readonly C
  * Returns the child rows to copy along with `row`, such as a user's wallet. Rows that the call's arguments refer to, or that it counts
  * against a limit, stay shared.
  */
-function belongingsOf(row: Row, { call, reads, writes, alters }: Sample, rows: Rows): readonly Row[] {
+function childRowsToCopy(row: Row, { call, reads, writes, alters }: Sample, rows: Rows): readonly Row[] {
   const named = rows.namedBy(call).map((reference) => reference.row);
   const isNeeded = ({ table }: Row) => reads.has(table) && table !== row.table && (alters.has(table) || !writes.has(table));
   return rows.childrenOf(row).filter((child) => isNeeded(child) && !named.includes(child));
@@ -46,11 +46,11 @@ function belongingsOf(row: Row, { call, reads, writes, alters }: Sample, rows: R
  */
 function rankOf(row: Row, sample: Sample, rows: Rows): number | undefined {
   const { call, reads, writes, alters, searches, sets, locks } = sample;
-  const belongings = belongingsOf(row, sample, rows);
+  const belongings = childRowsToCopy(row, sample, rows);
   const named = rows.namedBy(call).map((reference) => reference.row);
   // Do not copy an owner or a tenant: the row that the call changes would still belong to the original.
   const isOwner = rows.childrenOf(row).some((child) => named.includes(child) && alters.has(child.table));
-  if (row.id === undefined || belongings.length > mostChildren || isOwner) return undefined;
+  if (row.id === undefined || belongings.length > maxChildRows || isOwner) return undefined;
   const copied = new Set([row, ...belongings].map(({ table }) => table));
   const hasContext = named.length > 1 || [row, ...belongings].some(({ parents }) => [...parents.values()].some((id) => id !== row.id));
   if (alters.has(row.table) && searches.has(row.table) && (hasContext || sample.checks.some(({ counts }) => counts))) return 0;
@@ -75,15 +75,15 @@ function peersOf(row: Row, { call, alters, searches }: Sample, rows: Rows): read
   return rows.inTable(row.table).filter((other) => !named.includes(other) && isRelated(other) && stateOf(other) === state);
 }
 
-function draftsOf(sample: Sample, index: number, rows: Rows): readonly Draft[] {
+function draftsOf(sample: Sample, index: number, rows: Rows): readonly PairDraft[] {
   const { call } = sample;
   const references = rows.namedBy(call);
   const row = references[index]?.row;
-  const copies = row && copyRows([row, ...belongingsOf(row, sample, rows)], rows, references, sample);
+  const copies = row && copyRows([row, ...childRowsToCopy(row, sample, rows)], rows, references, sample);
   if (!row || !copies) return [];
   const substitution = new Map(
     [...copies].flatMap(([original, copy]) =>
-      [{ row: original }, ...references.filter((named) => named.row === original)].flatMap((named) => renaming(named, copy)),
+      [{ row: original }, ...references.filter((named) => named.row === original)].flatMap((named) => retargetReference(named, copy)),
     ),
   );
   return [{ start: call, snapshot: rows.edited(peersOf(row, sample, rows), copies), a: { call }, b: { call, substitution } }];

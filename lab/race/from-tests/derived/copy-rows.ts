@@ -1,11 +1,11 @@
 /** Copies recorded rows, with new ids and with other values where a unique index or a lookup needs them. */
 import { createHash } from 'node:crypto';
-import { stateName } from './literals';
+import { stateNamePattern } from './literals';
 import { isId, type Reference, type Row, type Rows } from './rows';
 import type { Sample } from './samples';
 
 /** Matches columns that applications use as lookup keys even without a unique index. */
-const naturalKey = /^(?:uuid|code|slug|token|reference|email|username|handle|login|sku)$/;
+const naturalKeyPattern = /^(?:uuid|code|slug|token|reference|email|username|handle|login|sku)$/;
 
 /** Returns the copy of each row, and of the parents that a unique index forces to be copied too. Undefined if an index allows no copy. */
 export function copyRows(
@@ -33,7 +33,7 @@ export function copyRows(
     copies.set(row, { ...row, values, ...(id && { id }) });
 
     const vary = (column: string): boolean => {
-      const value = row.parents.has(column) || stateName.test(column) ? undefined : unusedValue(row, column);
+      const value = row.parents.has(column) || stateNamePattern.test(column) ? undefined : unusedValue(row, column);
       if (value !== undefined) values.set(column, value);
       return value !== undefined;
     };
@@ -46,7 +46,7 @@ export function copyRows(
       return true;
     };
     for (const column of values.keys())
-      if (column !== key && (naturalKey.test(column) || references.some((named) => named.row === row && named.column === column)))
+      if (column !== key && (naturalKeyPattern.test(column) || references.some((named) => named.row === row && named.column === column)))
         vary(column);
     return rows.uniqueKeysOf(row.table).every((columns) => {
       if (columns.some((column) => values.get(column) === null || values.get(column) !== row.values.get(column))) return true;
@@ -58,14 +58,14 @@ export function copyRows(
   return originals.every((row) => copies.has(row) || copy(row)) ? copies : undefined;
 }
 
-const day = 86_400_000;
+const dayMs = 86_400_000;
 
 /** Another value of the same type. Undefined for a boolean, an array or JSON. */
 function successorOf(value: string): string | undefined {
   if (/^\d+$/.test(value)) return String(BigInt(value) + 1n).padStart(value.length, '0');
   if (isId(value) || /^\\x[\da-f]{8,}$/.test(value)) return value.slice(0, -8) + createHash('md5').update(value).digest('hex').slice(0, 8);
   const date = /^\d{4}-\d\d-\d\d/.test(value) ? Date.parse(value.slice(0, 10)) : Number.NaN;
-  if (!Number.isNaN(date)) return new Date(date + day).toISOString().slice(0, 10) + value.slice(10);
+  if (!Number.isNaN(date)) return new Date(date + dayMs).toISOString().slice(0, 10) + value.slice(10);
   if (/^(?:[tf]$|[[{(])/.test(value)) return undefined;
   // A digit survives the upcasing or downcasing of a code.
   return value.includes('@') ? value.replace('@', '2@') : `${value}2`;

@@ -6,31 +6,31 @@
 import type { Columns } from '../../../database/database';
 import { functionOf, type Pair } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
-import type { Candidate, Changed, Draft, RowsOf } from './candidate';
-import { copiesOf } from './copies';
-import { limitsOf } from './limits';
+import type { Candidate, PairDraft, RowsOf, SubstitutedCall } from './candidate';
+import { copiedRowCandidates } from './copies';
+import { limitCandidates } from './limits';
 import { repeatsOf } from './repeats';
-import { rivalsOf } from './rivals';
+import { rivalCandidates } from './rivals';
 import { Rows } from './rows';
 import { compareText, samplesOf } from './samples';
-import { siblingsOf } from './siblings';
+import { siblingCandidates } from './siblings';
 import { substituteSource, substituteTerm } from './substitution';
 
 /** The files of a recording. */
-export interface Files {
+export interface RecordingFiles {
   bytes(name: string): Buffer;
   /** Stores the content and returns its file name. */
   store(content: Buffer): string;
 }
 
-export interface Derived {
+export interface DerivedPairs {
   readonly pairs: readonly Pair[];
   /** The number of candidates that exceeded the budget. */
   readonly untried: number;
 }
 
 /** The budget for candidates is half the number of pairs from tests, which bounds their share of the run time, but at least this. */
-const leastCandidates = 80;
+const minCandidateBudget = 80;
 /** Candidates with copied rows get this extra fraction of the budget, so that they displace no candidate that uses a test's real rows. */
 const shareOfCopies = 0.25;
 
@@ -38,10 +38,10 @@ const likeliestFirst = (x: Candidate, y: Candidate): number => x.rank - y.rank |
 
 export async function derivePairs(
   events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>,
-  files: Files,
+  files: RecordingFiles,
   columns: Readonly<Record<string, Columns>>,
   made: readonly Pair[],
-): Promise<Derived> {
+): Promise<DerivedPairs> {
   const all = await samplesOf(events);
   const samples = all.filter(({ call, writes }) => typeof call.refusal !== 'string' && writes.size > 0);
   const refusals = all.filter(({ call, writes }) => typeof call.refusal === 'string' && writes.size === 0);
@@ -50,32 +50,32 @@ export async function derivePairs(
   );
   const rowsOf = cachedRows(files, columns);
   const candidates = [
-    ...limitsOf(samples, refusals, rowsOf),
-    ...siblingsOf(samples, rowsOf),
-    ...rivalsOf(samples, ({ call }) => refusing.has(functionOf(call)), rowsOf),
+    ...limitCandidates(samples, refusals, rowsOf),
+    ...siblingCandidates(samples, rowsOf),
+    ...rivalCandidates(samples, ({ call }) => refusing.has(functionOf(call)), rowsOf),
   ].sort(likeliestFirst);
-  const copies = [...copiesOf(samples, rowsOf)].sort(likeliestFirst);
+  const copies = [...copiedRowCandidates(samples, rowsOf)].sort(likeliestFirst);
 
-  const most = Math.max(leastCandidates, made.length / 2);
+  const most = Math.max(minCandidateBudget, made.length / 2);
   const tried = [...candidates.slice(0, most), ...copies.slice(0, most * shareOfCopies)];
-  const known = new Set(made.map(contentOf));
-  const isNew = (pair: Pair) => !known.has(contentOf(pair)) && known.add(contentOf(pair));
+  const known = new Set(made.map(pairContentKey));
+  const isNew = (pair: Pair) => !known.has(pairContentKey(pair)) && known.add(pairContentKey(pair));
   const pairs = tried.flatMap((candidate) => candidate.drafts().flatMap((draft, index) => pairOf(candidate, draft, index, files, rowsOf)));
   return { pairs: [...pairs.filter(isNew), ...repeatsOf(samples, refusing)], untried: candidates.length + copies.length - tried.length };
 }
 
 /** Returns a key for deduplicating pairs. File names suffice, because they are content hashes. */
-const contentOf = ({ a, b }: Pair): string =>
+const pairContentKey = ({ a, b }: Pair): string =>
   JSON.stringify([a.snapshot, [a, b].map((call) => `${functionOf(call)} ${call.arguments}`).sort()]);
 
 function pairOf(
   { key, kind }: Candidate,
-  { start, without, snapshot: edited, ...calls }: Draft,
+  { start, without, snapshot: edited, ...calls }: PairDraft,
   index: number,
-  files: Files,
+  files: RecordingFiles,
   rowsOf: RowsOf,
 ): readonly Pair[] {
-  const [a, b] = [substituted(calls.a, files), substituted(calls.b, files)];
+  const [a, b] = [applySubstitution(calls.a, files), applySubstitution(calls.b, files)];
   if (!a || !b) return [];
   const rows = without ? rowsOf(start).edited(without(rowsOf(start))) : edited;
   const rest = rows && Object.entries(rows);
@@ -93,7 +93,7 @@ function pairOf(
   ];
 }
 
-function substituted({ call, substitution }: Changed, files: Files): CallEvent | undefined {
+function applySubstitution({ call, substitution }: SubstitutedCall, files: RecordingFiles): CallEvent | undefined {
   if (!substitution || [...substitution].every(([old, value]) => old === value)) return call;
   const term = substituteTerm(files.bytes(call.arguments), substitution);
   const inSources = <T extends object>(part: T): T =>
@@ -107,9 +107,9 @@ function substituted({ call, substitution }: Changed, files: Files): CallEvent |
 }
 
 /** Parsed rows take some twenty times the size of their text. */
-const mostCachedBytes = 1_000_000;
+const maxCachedBytes = 1_000_000;
 
-function cachedRows(files: Files, columns: Readonly<Record<string, Columns>>): RowsOf {
+function cachedRows(files: RecordingFiles, columns: Readonly<Record<string, Columns>>): RowsOf {
   const cache = new Map<string, { readonly rows: Rows; readonly size: number }>();
   let bytes = 0;
   return ({ snapshot, size }) => {
@@ -117,7 +117,7 @@ function cachedRows(files: Files, columns: Readonly<Record<string, Columns>>): R
     const known = cache.get(key);
     if (known) return known.rows;
     for (const [oldest, entry] of cache) {
-      if (bytes <= mostCachedBytes || cache.size < 2) break;
+      if (bytes <= maxCachedBytes || cache.size < 2) break;
       cache.delete(oldest);
       bytes -= entry.size;
     }

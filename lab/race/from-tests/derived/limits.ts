@@ -1,13 +1,13 @@
 /** Derives pairs from a test in which a call is rejected at a row-count limit: two calls race, starting one row below the limit. */
 import { functionOf } from '../pairs';
-import type { Candidate, Changed, Draft, RowsOf } from './candidate';
-import { stateName, stringsOf } from './literals';
-import { isId, type Row, type Rows, renaming } from './rows';
+import type { Candidate, PairDraft, RowsOf, SubstitutedCall } from './candidate';
+import { stateNamePattern, stringsOf } from './literals';
+import { isId, type Row, type Rows, retargetReference } from './rows';
 import { groupedBy, type Sample } from './samples';
 import { transplant } from './transplant';
 
 /** The refusal may come from the function that inserts, or from a check that it shares with it, such as `can_create?`. */
-export function limitsOf(samples: readonly Sample[], refusals: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
+export function limitCandidates(samples: readonly Sample[], refusals: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
   const inserting = samples.flatMap((writer) =>
     writer.checks.flatMap((check) => {
       const table = check.tables.find((name) => writer.writes.has(name) && !writer.alters.has(name));
@@ -19,7 +19,7 @@ export function limitsOf(samples: readonly Sample[], refusals: readonly Sample[]
     refusal.checks.flatMap(({ id }) =>
       groupedBy(byCheck.get(id) ?? [], ({ writer }) => writer.request).flatMap(([{ writer, check, table }]) => {
         // The caller may count the results of a query without `count`. Require two rows then, since one row suggests a duplicate check.
-        const isLimit = countedBy(refusal, table, rowsOf(refusal.call)).length > (check.counts ? 0 : 1);
+        const isLimit = rowsCountedTowardsLimit(refusal, table, rowsOf(refusal.call)).length > (check.counts ? 0 : 1);
         return isLimit ? [{ refusal, writer, table, rank: check.counts ? 0 : 2 }] : [];
       }),
     ),
@@ -35,7 +35,7 @@ export function limitsOf(samples: readonly Sample[], refusals: readonly Sample[]
  * Guesses which rows count towards the limit: those in `table` with the most foreign keys to the call's argument rows, except the argument
  * rows themselves.
  */
-function countedBy({ call }: Sample, table: string, rows: Rows): readonly Row[] {
+function rowsCountedTowardsLimit({ call }: Sample, table: string, rows: Rows): readonly Row[] {
   const named = rows.namedBy(call).map(({ row }) => row);
   const ids = new Set([...call.identifiers, ...named.map(({ id }) => id)]);
   const others = rows.inTable(table).filter((row) => !named.includes(row));
@@ -44,17 +44,17 @@ function countedBy({ call }: Sample, table: string, rows: Rows): readonly Row[] 
   return others.filter((_, index) => ties[index] === most);
 }
 
-function draftsOf(refusal: Sample, writer: Sample, table: string, rowsOf: RowsOf): readonly Draft[] {
+function draftsOf(refusal: Sample, writer: Sample, table: string, rowsOf: RowsOf): readonly PairDraft[] {
   const { call: start } = refusal;
   const rows = rowsOf(start);
-  const without = (all: Rows) => countedBy(refusal, table, all).slice(-1);
+  const without = (all: Rows) => rowsCountedTowardsLimit(refusal, table, all).slice(-1);
   const [gone] = without(rows);
   if (!gone) return [];
 
   /** Adds `mark` to name-like string arguments, so that a unique index does not reject the second call as a duplicate of the first. */
-  const renamed = ({ call, substitution = new Map() }: Changed, mark: string): Changed => {
+  const renamed = ({ call, substitution = new Map() }: SubstitutedCall, mark: string): SubstitutedCall => {
     const holders = (text: string) => rows.inTable(table).filter(({ values }) => [...values.values()].includes(text)).length;
-    const isState = (text: string) => [...gone.values].some(([column, value]) => value === text && stateName.test(column));
+    const isState = (text: string) => [...gone.values].some(([column, value]) => value === text && stateNamePattern.test(column));
     const keys = rowsOf(call)
       .namedBy(call)
       .flatMap(({ row, column }) => (column && row.table !== table ? [row.values.get(column)] : []));
@@ -76,7 +76,7 @@ function draftsOf(refusal: Sample, writer: Sample, table: string, rowsOf: RowsOf
   const named = references.map(({ row }) => rows.withId(moved.get(row.id ?? '') ?? row.id));
   const other = references.flatMap((reference, index) => {
     const owner = owners.find((row) => row.table === reference.row.table && !named.includes(row));
-    return owner && !owners.some((row) => row === named[index]) ? renaming(reference, owner) : [];
+    return owner && !owners.some((row) => row === named[index]) ? retargetReference(reference, owner) : [];
   });
   const a = isRefusedItself ? { call } : renamed({ call, substitution: moved }, 'a');
   return [{ start, without, a, b: renamed({ call, substitution: new Map([...moved, ...other]) }, 'b') }];

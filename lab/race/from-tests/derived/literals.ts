@@ -1,7 +1,7 @@
 /** Extracts literals from the source text of a call's arguments. */
 
 /** Matches the name of a column or key that holds a state or category, such as `status` or `role`. */
-export const stateName = /(?:^|_)(?:status|state|stage|phase|role|kind|type|level|plan|tier|decision|action)$/;
+export const stateNamePattern = /(?:^|_)(?:status|state|stage|phase|role|kind|type|level|plan|tier|decision|action)$/;
 
 interface Literal {
   /** The source text: `:open`, `true`, `"ann"`. */
@@ -38,7 +38,7 @@ export function variantOf(source: string, isWhole: boolean): string {
   const tells = ({ text, key, depth }: Literal) =>
     /^(?::\w+|true|false|"[a-z_]{2,20}")$/.test(text) &&
     depth <= outer + 1 &&
-    (key === undefined ? depth <= outer || text.startsWith(':') : stateName.test(key));
+    (key === undefined ? depth <= outer || text.startsWith(':') : stateNamePattern.test(key));
   // Strip quotes so that strings sort after atoms, which are less likely to be mere names.
   return literalsOf(source)
     .filter(tells)
@@ -49,7 +49,7 @@ export function variantOf(source: string, isWhole: boolean): string {
 /** Returns the string literals without escapes, except map keys and the values of state or tenant keys. */
 export function stringsOf(source: string): readonly string[] {
   const strings = literalsOf(source).flatMap(({ text, key = '' }) =>
-    /^"[^\\]+"$/.test(text) && !stateName.test(key) && key !== 'tenant' ? [text.slice(1, -1)] : [],
+    /^"[^\\]+"$/.test(text) && !stateNamePattern.test(key) && key !== 'tenant' ? [text.slice(1, -1)] : [],
   );
   return [...new Set(strings)];
 }

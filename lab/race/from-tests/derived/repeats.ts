@@ -7,8 +7,8 @@ import { groupedBy, overlaps, type Sample } from './samples';
  * `statements` is the statement budget for repeating one call, and `calls` is how many calls per function are tried. Both are higher if a
  * test shows the function rejecting a call.
  */
-const effort = { refusing: { statements: 600, calls: 3 }, other: { statements: 300, calls: 2 } };
-const [leastRepeats, mostRepeats] = [6, 256];
+const repeatBudgets = { refusing: { statements: 600, calls: 3 }, other: { statements: 300, calls: 2 } };
+const [minRepeats, maxRepeats] = [6, 256];
 
 /** The largest number among the arguments, other than a generated id or a part of a time. */
 const amountOf = ({ call }: Sample): number =>
@@ -21,11 +21,11 @@ export function repeatsOf(samples: readonly Sample[], refusing: ReadonlySet<stri
   );
   const keyOf = ({ call, writes }: Sample) => `repeated ${titleOf(call)} ${[...writes].sort()}`;
   return groupedBy(readers, keyOf).flatMap((group) => {
-    const { statements, calls } = refusing.has(functionOf(group[0].call)) ? effort.refusing : effort.other;
+    const { statements, calls } = refusing.has(functionOf(group[0].call)) ? repeatBudgets.refusing : repeatBudgets.other;
     // A larger amount reaches a limit sooner.
     const distinct = [...groupedBy(group, (sample) => `${amountOf(sample)}`)].sort(([x], [y]) => amountOf(y) - amountOf(x));
     return distinct.slice(0, calls).map(([{ call }], index): Pair => {
-      const repeats = Math.min(mostRepeats, Math.max(leastRepeats, Math.floor(statements / call.statementCount)));
+      const repeats = Math.min(maxRepeats, Math.max(minRepeats, Math.floor(statements / call.statementCount)));
       return { key: index === 0 ? keyOf(group[0]) : `${keyOf(group[0])} (${index + 1})`, kind: 'limit', a: call, b: call, repeats };
     });
   });

@@ -1,12 +1,12 @@
 /** Pairs competing operations from different tests, such as accept and decline, on the rows of one of those tests. */
-import type { Candidate, Draft, RowsOf } from './candidate';
-import { stateName } from './literals';
-import { otherState, stateOf } from './rows';
-import { cheapest, groupedBy, overlaps, type Sample } from './samples';
+import type { Candidate, PairDraft, RowsOf } from './candidate';
+import { stateNamePattern } from './literals';
+import { stateMismatchDistance, stateOf } from './rows';
+import { groupedBy, minByCost, overlaps, type Sample } from './samples';
 import { transplant } from './transplant';
 
-const mostWritersOfTable = 40;
-const mostStates = 4;
+const maxWritersPerTable = 40;
+const maxStartStates = 4;
 
 interface Request extends Pick<Sample, 'writes' | 'reads' | 'queries' | 'sets'> {
   readonly name: string;
@@ -16,12 +16,12 @@ interface Request extends Pick<Sample, 'writes' | 'reads' | 'queries' | 'sets'> 
 }
 
 /** `samples` are calls that succeeded. `refused` returns whether the sample's function rejected a call in some test. */
-export function rivalsOf(samples: readonly Sample[], refused: (sample: Sample) => boolean, rowsOf: RowsOf): readonly Candidate[] {
+export function rivalCandidates(samples: readonly Sample[], refused: (sample: Sample) => boolean, rowsOf: RowsOf): readonly Candidate[] {
   const readers = samples.filter((sample) => sample.reads.size > 0 && !isBookkeeping(sample));
   const requests = groupedBy(readers, ({ request }) => request).map((own) => requestOf(own, refused(own[0]), rowsOf));
   requests.sort((x, y) => Number(setsState(y)) - Number(setsState(x)));
   const writers = requests.flatMap((request) => [...request.writes].map((table) => ({ table, request })));
-  const kept = groupedBy(writers, ({ table }) => table).map((group) => group.slice(0, mostWritersOfTable));
+  const kept = groupedBy(writers, ({ table }) => table).map((group) => group.slice(0, maxWritersPerTable));
   const byTable = new Map(kept.map((group) => [group[0]?.table, group.map(({ request }) => request)]));
   return [...new Set([...byTable.values()].flat())].flatMap((x) =>
     // Without a cycle, in which each reads what the other writes, every interleaving equals a serial order.
@@ -59,14 +59,14 @@ function requestOf(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rows
     sets: all('sets'),
     starts: () => {
       starts ??= groupedBy(own, statesOf)
-        .slice(0, mostStates)
-        .flatMap((group) => cheapest(group, ({ call }) => call.size) ?? []);
+        .slice(0, maxStartStates)
+        .flatMap((group) => minByCost(group, ({ call }) => call.size) ?? []);
       return starts;
     },
   };
 }
 
-const isState = (name: string) => stateName.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
+const isState = (name: string) => stateNamePattern.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
 const setsState = ({ sets }: Request) => [...sets].some(isState);
 
 /** The rank is lower the more evidence there is that one call makes the other be rejected. */
@@ -82,7 +82,7 @@ function rankOf(x: Request, y: Request): number {
  * Moves each call onto the other's rows and keeps the closer fit. If neither fits closely, keeps both: only a run shows where both calls
  * succeed.
  */
-function draftsOf(x: Request, y: Request, rowsOf: RowsOf): readonly Draft[] {
+function draftsOf(x: Request, y: Request, rowsOf: RowsOf): readonly PairDraft[] {
   const onto = (hosts: Request, guests: Request) => {
     const fits = hosts.starts().flatMap(({ call: host }) =>
       guests.starts().flatMap((guest) => {
@@ -90,10 +90,10 @@ function draftsOf(x: Request, y: Request, rowsOf: RowsOf): readonly Draft[] {
         return found ? [{ ...found, host, guest: guest.call }] : [];
       }),
     );
-    return cheapest(fits, ({ distance }) => distance) ?? [];
+    return minByCost(fits, ({ distance }) => distance) ?? [];
   };
   const both = [onto(x, y), onto(y, x)].flat().sort((p, q) => p.distance - q.distance);
   return both
-    .slice(0, (both[0]?.distance ?? 0) < otherState ? 1 : 2)
+    .slice(0, (both[0]?.distance ?? 0) < stateMismatchDistance ? 1 : 2)
     .map(({ host, guest, substitution }) => ({ start: host, a: { call: host }, b: { call: guest, substitution } }));
 }

@@ -3,11 +3,11 @@
  * are.
  */
 import type { Columns, Snapshot } from '../../../database/database';
-import type { Contents } from '../../../database/postgres/sql';
+import type { PostgresSnapshot } from '../../../database/postgres/sql';
 import { idRange } from '../../../history/ids';
 import type { CallEvent } from '../recording';
 import { recordedRows, withValues } from '../setup-source';
-import { stateName, stringsOf } from './literals';
+import { stateNamePattern, stringsOf } from './literals';
 
 export interface Row {
   /** The table name as used in SQL: `items`, `audit.events`. */
@@ -24,15 +24,15 @@ export interface Reference {
   readonly column?: string;
 }
 
-const keyName = /(?:^|_)(?:id|uuid|key|code|slug|token|ref|reference|number|email|name|username|handle|login|sku)$/;
-const mostReferences = 6;
+const keyColumnPattern = /(?:^|_)(?:id|uuid|key|code|slug|token|ref|reference|number|email|name|username|handle|login|sku)$/;
+const maxReferences = 6;
 
 export const isId = (text: string | null | undefined): boolean =>
   /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text ?? '') || (Number(text) >= idRange.first && Number(text) < idRange.end);
 
-const plainName = (name: string) => name.replaceAll('"', '').toLowerCase();
+const normalizeIdentifier = (name: string) => name.replaceAll('"', '').toLowerCase();
 
-export const tableName = (name: string): string => plainName(name).replace(/^public\./, '');
+export const tableName = (name: string): string => normalizeIdentifier(name).replace(/^public\./, '');
 
 function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   if (!lists.get(key)?.push(value)) lists.set(key, [value]);
@@ -53,7 +53,7 @@ export class Rows {
     for (const { table, fields } of recordedRows(snapshot, columns))
       this.#all.push({
         table: tableName(table),
-        values: new Map(fields.map(([name, value]) => [plainName(name), value])),
+        values: new Map(fields.map(([name, value]) => [normalizeIdentifier(name), value])),
         parents: new Map(),
       });
     for (const row of this.#all) this.#identify(row, row.values.get('id'));
@@ -76,7 +76,7 @@ export class Rows {
       if (isId(value) && (this.#byId.has(value) || column.endsWith('_id'))) {
         row.parents.set(column, value);
         append(this.#children, value, row);
-      } else if (keyName.test(column)) append(this.#byKey, value, { row, column });
+      } else if (keyColumnPattern.test(column)) append(this.#byKey, value, { row, column });
     }
   }
 
@@ -99,7 +99,7 @@ export class Rows {
       const [only, ...more] = this.#byKey.get(text) ?? [];
       return only && more.length === 0 && !byId.includes(only.row) && !/^\d{1,8}$/.test(text) ? [only] : [];
     });
-    return [...byId.map((row) => ({ row })), ...byKey].slice(0, mostReferences);
+    return [...byId.map((row) => ({ row })), ...byKey].slice(0, maxReferences);
   }
 
   /** The columns of each unique index of a table. */
@@ -109,7 +109,7 @@ export class Rows {
         .flatMap((tables) => Object.entries(tables))
         .find(([name]) => tableName(name) === table) ?? [];
     const keys = new Map<string, string[]>();
-    for (const column of columns) for (const index of column?.unique ?? []) append(keys, index, plainName(column?.name ?? ''));
+    for (const column of columns) for (const index of column?.unique ?? []) append(keys, index, normalizeIdentifier(column?.name ?? ''));
     return [...keys.values()];
   }
 
@@ -120,7 +120,7 @@ export class Rows {
     let index = 0;
     const newIds = [...copies.values()].flatMap(({ id }) => Number(id) || []);
     const parts = Object.entries(this.snapshot).map(([repo, text]) => {
-      const contents: Contents = JSON.parse(text);
+      const contents: PostgresSnapshot = JSON.parse(text);
       const edit = (table: string, stored: string): readonly string[] => {
         const row = this.#all[index++] as Row;
         const copy = copies.get(row);
@@ -128,7 +128,7 @@ export class Rows {
         return copy ? [stored, withValues(stored, [...copy.values.values()], table, contents, this.columns[repo] ?? {})] : [stored];
       };
       const tables = Object.entries(contents.tables ?? {}).map(([name, list]) => [name, list.flatMap((row) => edit(name, row))] as const);
-      const sequences = contents.sequences && advanced(contents.sequences, newIds);
+      const sequences = contents.sequences && advanceSequences(contents.sequences, newIds);
       return [repo, JSON.stringify({ ...contents, sequences, tables: Object.fromEntries(tables.filter(([, list]) => list.length > 0)) })];
     });
     return Object.fromEntries(parts);
@@ -136,7 +136,7 @@ export class Rows {
 }
 
 /** Moves PostgreSQL's sequences past the ids in their ranges. SQLite continues after the highest id by itself. */
-function advanced(sequences: NonNullable<Contents['sequences']>, ids: readonly number[]): Contents['sequences'] {
+function advanceSequences(sequences: NonNullable<PostgresSnapshot['sequences']>, ids: readonly number[]): PostgresSnapshot['sequences'] {
   const rangeOf = (id: number) => Math.floor(id / idRange.size);
   return Object.fromEntries(
     Object.entries(sequences).map(([name, state]) => {
@@ -148,37 +148,37 @@ function advanced(sequences: NonNullable<Contents['sequences']>, ids: readonly n
 
 /** Abstracts a column value: a status, role or boolean is kept, NULL becomes `-` and anything else `+`. */
 const stateIn = (column: string, value: string | null | undefined): string =>
-  typeof value !== 'string' ? '-' : /^[tf]$/.test(value) || (stateName.test(column) && !isId(value)) ? value : '+';
+  typeof value !== 'string' ? '-' : /^[tf]$/.test(value) || (stateNamePattern.test(column) && !isId(value)) ? value : '+';
 
 export const stateOf = ({ table, values }: Row): string => `${table}(${[...values].map(([column, value]) => stateIn(column, value))})`;
 
 /** The distance that a different status, role or boolean adds between two rows. A NULL versus a non-NULL adds 1. */
-export const otherState = 5;
+export const stateMismatchDistance = 5;
 
 export function distanceOf(x: Row, y: Row): number {
   let distance = 0;
   for (const [column, value] of x.values) {
     const states = [stateIn(column, value), stateIn(column, y.values.get(column))];
-    if (states[0] !== states[1]) distance += states.every((state) => state === '-' || state === '+') ? 1 : otherState;
+    if (states[0] !== states[1]) distance += states.every((state) => state === '-' || state === '+') ? 1 : stateMismatchDistance;
   }
   return distance;
 }
 
-const mostChildren = 50;
+const maxChildRows = 50;
 
 /** Describes the rows in `tables` that refer to `row`. They are part of its state: a membership row makes a user an owner. */
-export function linksOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
+export function childStatesOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
   const children = rows.childrenOf(row).filter(({ table }) => tables.has(table));
   const kindOf = ({ table, values }: Row) =>
     `${table}(${[...values].map(([column, value]) => stateIn(column, value)).filter((state) => state !== '-' && state !== '+')})`;
-  return [...new Set(children.slice(-mostChildren).map(kindOf))].sort();
+  return [...new Set(children.slice(-maxChildRows).map(kindOf))].sort();
 }
 
-export const differenceOf = (x: readonly string[], y: readonly string[]): number =>
+export const symmetricDifferenceSize = (x: readonly string[], y: readonly string[]): number =>
   x.filter((item) => !y.includes(item)).length + y.filter((item) => !x.includes(item)).length;
 
 /** Returns the substitution that makes an argument refer to the row `to` instead. */
-export function renaming({ row, column }: Reference, to: Row): readonly (readonly [string, string])[] {
+export function retargetReference({ row, column }: Reference, to: Row): readonly (readonly [string, string])[] {
   const [old, value] = column === undefined ? [row.id, to.id] : [row.values.get(column), to.values.get(column)];
   return old && value && !/["\\#\p{C}]/u.test(value) ? [[old, value]] : [];
 }

@@ -30,8 +30,8 @@ export interface Sample {
   readonly checks: readonly { readonly id: number; readonly tables: readonly string[]; readonly counts: boolean }[];
 }
 
-const mostVariants = 8;
-const mostCalls = 8;
+const maxVariants = 8;
+const maxCallsPerVariant = 8;
 
 export const compareText = (x: string, y: string): number => (x < y ? -1 : Number(x > y));
 
@@ -49,7 +49,7 @@ export async function samplesOf(events: AsyncIterable<RecordedEvent> | Iterable<
     const variant = variantOf(event.argumentsText ?? '', event.arity === null);
     const calls = variants.get(variant) ?? new Map<string, CallEvent>();
     if (event.size < (calls.get(placeOf(event))?.size ?? Number.POSITIVE_INFINITY)) calls.set(placeOf(event), event);
-    kinds.set(kind, keepFirst(variants.set(variant, keepFirst(calls, mostCalls)), mostVariants));
+    kinds.set(kind, keepFirst(variants.set(variant, keepFirst(calls, maxCallsPerVariant)), maxVariants));
   }
   const samples = [...kinds.values()].flatMap((variants) =>
     [...variants].flatMap(([variant, calls]) => [...calls.values()].map((call) => sampleOf(call, variant, statements))),
@@ -110,7 +110,7 @@ export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string): r
 }
 
 /** Returns the item with the lowest cost, or the first of several. */
-export function cheapest<T>(items: readonly T[], costOf: (item: T) => number): T | undefined {
+export function minByCost<T>(items: readonly T[], costOf: (item: T) => number): T | undefined {
   const costs = items.map(costOf);
   return items[costs.indexOf(costs.reduce((least, cost) => Math.min(least, cost), Number.POSITIVE_INFINITY))];
 }

@@ -1,33 +1,43 @@
 /** Pairs a call with the same call on a similar row, as when two owners remove each other. */
 import { checksum } from '../../../../core/text/checksum';
-import type { Candidate, Draft, RowsOf } from './candidate';
-import { differenceOf, distanceOf, linksOf, otherState, type Reference, type Row, type Rows, renaming, stateOf } from './rows';
-import { cheapest, compareText, groupedBy, overlaps, type Sample } from './samples';
+import type { Candidate, PairDraft, RowsOf } from './candidate';
+import {
+  childStatesOf,
+  distanceOf,
+  type Reference,
+  type Row,
+  type Rows,
+  retargetReference,
+  stateMismatchDistance,
+  stateOf,
+  symmetricDifferenceSize,
+} from './rows';
+import { compareText, groupedBy, minByCost, overlaps, type Sample } from './samples';
 import type { Substitution } from './substitution';
 
-const mostCompared = 20;
-const mostOfRequest = 4;
+const maxRowsCompared = 20;
+const maxSiblingsPerRequest = 4;
 
-interface Found {
+interface SiblingMatch {
   readonly key: string;
   readonly distance: number;
   readonly counts: boolean;
-  readonly drafts: readonly Draft[];
+  readonly drafts: readonly PairDraft[];
 }
 
 /** `samples` are calls that succeeded. */
-export function siblingsOf(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
+export function siblingCandidates(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
   return groupedBy(samples, ({ request }) => request).flatMap((own) => {
-    const found = own.flatMap((sample) => (overlaps(sample.reads, sample.writes) ? foundIn(sample, rowsOf) : []));
-    const best = groupedBy(found, ({ key }) => key).flatMap((group) => cheapest(group, ({ distance }) => distance) ?? []);
+    const found = own.flatMap((sample) => (overlaps(sample.reads, sample.writes) ? findSiblingMatches(sample, rowsOf) : []));
+    const best = groupedBy(found, ({ key }) => key).flatMap((group) => minByCost(group, ({ distance }) => distance) ?? []);
     best.sort((x, y) => Number(y.counts) - Number(x.counts) || x.distance - y.distance || compareText(x.key, y.key));
     return best
-      .slice(0, mostOfRequest)
+      .slice(0, maxSiblingsPerRequest)
       .map(({ key, counts, drafts }): Candidate => ({ key, kind: 'sibling', rank: counts ? 0 : 2, drafts: () => drafts }));
   });
 }
 
-function foundIn({ call, request, reads, writes, alters, queries, checks }: Sample, rowsOf: RowsOf): readonly Found[] {
+function findSiblingMatches({ call, request, reads, writes, alters, queries, checks }: Sample, rowsOf: RowsOf): readonly SiblingMatch[] {
   const rows = rowsOf(call);
   const references = rows.namedBy(call);
   const looksAround = overlaps(queries, writes);
@@ -37,20 +47,20 @@ function foundIn({ call, request, reads, writes, alters, queries, checks }: Samp
     // Calls that read only the row that they change cannot conflict on different rows.
     if (!looksAround && alters.has(row.table) && !references.some((other) => other !== reference && other.row.table === row.table))
       return [];
-    const links = linksOf(row, rows, reads);
-    const others = nearby(row, rows, references).flatMap((other) => {
-      const distance = distanceOf(row, other) + 3 * differenceOf(links, linksOf(other, rows, reads));
-      const isApart = differenceOf(contextOf(row, rows, reads), contextOf(other, rows, reads));
-      return distance < 2 * otherState ? [{ other, distance: distance + Math.min(isApart, 4) }] : [];
+    const links = childStatesOf(row, rows, reads);
+    const others = rowsToCompare(row, rows, references).flatMap((other) => {
+      const distance = distanceOf(row, other) + 3 * symmetricDifferenceSize(links, childStatesOf(other, rows, reads));
+      const isApart = symmetricDifferenceSize(relatedParentIds(row, rows, reads), relatedParentIds(other, rows, reads));
+      return distance < 2 * stateMismatchDistance ? [{ other, distance: distance + Math.min(isApart, 4) }] : [];
     });
-    const nearest = cheapest(others, ({ distance }) => distance);
-    const substitution = nearest && exchange(reference, nearest.other, references, rows);
+    const nearest = minByCost(others, ({ distance }) => distance);
+    const substitution = nearest && swapSubstitution(reference, nearest.other, references, rows);
     if (!nearest || !substitution?.size) return [];
-    const draft: Draft = { start: call, a: { call }, b: { call, substitution } };
+    const draft: PairDraft = { start: call, a: { call }, b: { call, substitution } };
     // Also try without the other similar rows: a rule such as "one must remain" can break only on the last two.
     const isNamed = (other: Row) => other === nearest.other || references.some((named) => named.row === other);
     const spare = others.flatMap(({ other, distance }) => (distance === nearest.distance && !isNamed(other) ? (other.id ?? []) : []));
-    const lastTwo: Draft = { ...draft, without: (all) => spare.flatMap((id) => all.withId(id) ?? []) };
+    const lastTwo: PairDraft = { ...draft, without: (all) => spare.flatMap((id) => all.withId(id) ?? []) };
     const drafts = spare.length > 0 && looksAround && alters.size > 0 ? [draft, lastTwo] : [draft];
     const key = `sibling ${request} ${index} ${checksum([stateOf(row), ...links, counts].join())}`;
     return [{ key, distance: nearest.distance, counts, drafts, exchanged: JSON.stringify([...substitution].sort()) }];
@@ -59,15 +69,15 @@ function foundIn({ call, request, reads, writes, alters, queries, checks }: Samp
 }
 
 /** Returns the rows of the same table to compare with `row`: those in the call's arguments, then the newest. */
-function nearby(row: Row, rows: Rows, references: readonly Reference[]): readonly Row[] {
+function rowsToCompare(row: Row, rows: Rows, references: readonly Reference[]): readonly Row[] {
   const named = references.flatMap((reference) => (reference.row.table === row.table ? [reference.row] : []));
-  return [...new Set([...named, ...rows.inTable(row.table).slice(-mostCompared)])].filter((other) => other !== row);
+  return [...new Set([...named, ...rows.inTable(row.table).slice(-maxRowsCompared)])].filter((other) => other !== row);
 }
 
 /** Returns the ids of the parents of `row` and of its children's parents, such as a user's organization through a membership. */
-function contextOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
+function relatedParentIds(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
   const children = rows.childrenOf(row).filter(({ table }) => tables.has(table));
-  return [...new Set([row, ...children.slice(-mostCompared)].flatMap(({ parents }) => [...parents.values()]))].filter(
+  return [...new Set([row, ...children.slice(-maxRowsCompared)].flatMap(({ parents }) => [...parents.values()]))].filter(
     (id) => id !== row.id,
   );
 }
@@ -76,7 +86,7 @@ function contextOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly 
  * Builds the substitution that swaps a row with `sibling`, and their parents likewise. If the call refers to both, as actor and target,
  * they trade places.
  */
-function exchange(reference: Reference, sibling: Row, references: readonly Reference[], rows: Rows): Substitution {
+function swapSubstitution(reference: Reference, sibling: Row, references: readonly Reference[], rows: Rows): Substitution {
   const pairs: (readonly [Row | undefined, Row | undefined])[] = [
     [reference.row, sibling],
     ...[...reference.row.parents].map(([column, id]) => [rows.withId(id), rows.withId(sibling.parents.get(column))] as const),
@@ -86,7 +96,7 @@ function exchange(reference: Reference, sibling: Row, references: readonly Refer
   return new Map(
     references.flatMap((named) => {
       const partner = partners.get(named.row);
-      return partner ? renaming(named, partner) : [];
+      return partner ? retargetReference(named, partner) : [];
     }),
   );
 }

@@ -4,16 +4,16 @@
 export type Substitution = ReadonlyMap<string, string>;
 
 /** Matches a possible row id: a UUID, or an integer of nine or ten digits. */
-export const ids = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|\b\d{9,10}\b/g;
+export const rowIdPattern = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|\b\d{9,10}\b/g;
 
 /** Replaces the whole string, or else the ids inside it, as in a topic or a path. */
-const replaced = (text: string, substitution: Substitution): string =>
-  substitution.get(text) ?? text.replace(ids, (id) => substitution.get(id) ?? id);
+const substituteString = (text: string, substitution: Substitution): string =>
+  substitution.get(text) ?? text.replace(rowIdPattern, (id) => substitution.get(id) ?? id);
 
 /** `source` is Elixir source as the agent prints terms. */
 export function substituteSource(source: string, substitution: Substitution): string {
   return source.replace(/"(?:[^"\\]|\\.)*"|\b\d{9,10}\b/gs, (token, at: number) => {
-    if (token.startsWith('"')) return `"${replaced(token.slice(1, -1), substitution)}"`;
+    if (token.startsWith('"')) return `"${substituteString(token.slice(1, -1), substitution)}"`;
     return source[at - 1] === '.' || source[at + token.length] === '.' ? token : (substitution.get(token) ?? token);
   });
 }
@@ -23,7 +23,7 @@ const [integerTag, binaryTag] = [98, 109];
 /** By external term format tag: the size of its fixed payload or header. A container's elements follow as terms of their own. */
 const fixedSizes: Readonly<Record<number, number>> = { 70: 8, 97: 1, 99: 31, 104: 1, 105: 4, 106: 0, 108: 4, 112: 29, 113: 0, 116: 4 };
 /** By tag of a length-prefixed term: the size of the length field, and the number of bytes between it and the content. */
-const countedSizes: Readonly<Record<number, readonly [number, number]>> = {
+const lengthPrefixSizes: Readonly<Record<number, readonly [number, number]>> = {
   77: [4, 1],
   100: [2, 0],
   107: [2, 0],
@@ -63,7 +63,7 @@ function sizeAt(term: Buffer, at: number): number | undefined {
   if (tag === integerTag) return 5;
   // A pid, such as a closure's creator, is a node atom followed by three 32-bit numbers.
   if (tag === pidTag) return 1 + (sizeAt(term, at + 1) ?? 0) + 12;
-  const [fixed, counted] = [fixedSizes[tag], countedSizes[tag]];
+  const [fixed, counted] = [fixedSizes[tag], lengthPrefixSizes[tag]];
   if (counted) return 1 + counted[0] + counted[1] + term.readUIntBE(at + 1, counted[0]);
   return fixed === undefined ? undefined : 1 + fixed;
 }
@@ -77,7 +77,7 @@ function substituteLeaf(leaf: Buffer, substitution: Substitution): Buffer {
   }
   if (leaf[0] !== binaryTag) return copy;
   const text = leaf.toString('utf8', 5);
-  const other = replaced(text, substitution);
+  const other = substituteString(text, substitution);
   if (other === text) return copy;
   const content = Buffer.from(other);
   copy.writeUInt32BE(content.length, 1);

@@ -2,8 +2,8 @@
 import type { CallEvent } from '../recording';
 import type { RowsOf } from './candidate';
 import { stringsOf } from './literals';
-import { differenceOf, distanceOf, isId, linksOf, otherState, type Row, renaming } from './rows';
-import { cheapest, type Sample } from './samples';
+import { childStatesOf, distanceOf, isId, type Row, retargetReference, stateMismatchDistance, symmetricDifferenceSize } from './rows';
+import { minByCost, type Sample } from './samples';
 import type { Substitution } from './substitution';
 
 export interface Transplant {
@@ -12,7 +12,7 @@ export interface Transplant {
   readonly distance: number;
 }
 
-const mostCompared = 20;
+const maxRowsCompared = 20;
 
 /** Returns `undefined` if the guest refers by id to a row of a table that is empty in the host's snapshot. */
 export function transplant({ call: guest, reads, alters }: Sample, host: CallEvent, rowsOf: RowsOf): Transplant | undefined {
@@ -21,11 +21,12 @@ export function transplant({ call: guest, reads, alters }: Sample, host: CallEve
   const hosts = rows.namedBy(host).map(({ row }) => row);
   const related = hosts.flatMap((row) => [
     ...[...row.parents.values()].flatMap((id) => rows.withId(id) ?? []),
-    ...rows.childrenOf(row).slice(-mostCompared),
+    ...rows.childrenOf(row).slice(-maxRowsCompared),
   ]);
   const partners = new Map<Row, Row>();
   const isTaken = (row: Row) => [...partners.values()].includes(row);
-  const unlikeness = (from: Row, to: Row) => distanceOf(from, to) + differenceOf(linksOf(from, own, reads), linksOf(to, rows, reads));
+  const unlikeness = (from: Row, to: Row) =>
+    distanceOf(from, to) + symmetricDifferenceSize(childStatesOf(from, own, reads), childStatesOf(to, rows, reads));
 
   /** Maps `from` to `to`, and their parents recursively: one offer's seller maps to the other offer's seller. */
   const assign = (from: Row, to: Row): void => {
@@ -40,9 +41,9 @@ export function transplant({ call: guest, reads, alters }: Sample, host: CallEve
   for (const { row, column } of [...references].sort((x, y) => Number(alters.has(y.row.table)) - Number(alters.has(x.row.table)))) {
     // For a row that the guest changes, strongly prefer the host's own row whatever its state, or the calls would not conflict.
     const remoteness = (other: Row) => (hosts.includes(other) ? 0 : related.includes(other) ? 1 : 2) * (alters.has(row.table) ? 100 : 1);
-    const pool = [...hosts, ...related, ...rows.inTable(row.table).slice(-mostCompared)].filter(({ table }) => table === row.table);
+    const pool = [...hosts, ...related, ...rows.inTable(row.table).slice(-maxRowsCompared)].filter(({ table }) => table === row.table);
     const partner =
-      partners.get(row) ?? cheapest(pool, (other) => unlikeness(row, other) + remoteness(other) + (isTaken(other) ? 1000 : 0));
+      partners.get(row) ?? minByCost(pool, (other) => unlikeness(row, other) + remoteness(other) + (isTaken(other) ? 1000 : 0));
     if (!partner && column === undefined) return undefined;
     if (!partner) continue;
     distance += unlikeness(row, partner) + Number(!hosts.includes(partner) && !related.includes(partner));
@@ -55,8 +56,10 @@ export function transplant({ call: guest, reads, alters }: Sample, host: CallEve
   );
   const substitution = new Map([
     ...tokens.flatMap((token, index) => (hostTokens[index] ? [[token, hostTokens[index]] as const] : [])),
-    ...[...partners].flatMap(([row, partner]) => renaming({ row }, partner)),
-    ...references.flatMap((reference) => (partners.has(reference.row) ? renaming(reference, partners.get(reference.row) as Row) : [])),
+    ...[...partners].flatMap(([row, partner]) => retargetReference({ row }, partner)),
+    ...references.flatMap((reference) =>
+      partners.has(reference.row) ? retargetReference(reference, partners.get(reference.row) as Row) : [],
+    ),
   ]);
-  return { substitution, distance: distance + 4 * otherState * tokens.filter((token) => !substitution.has(token)).length };
+  return { substitution, distance: distance + 4 * stateMismatchDistance * tokens.filter((token) => !substitution.has(token)).length };
 }

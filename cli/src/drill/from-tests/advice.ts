@@ -1,0 +1,35 @@
+/** Advice for a store that exists on only one node, based on its kind and on how the run saw it used. */
+import type { DesignKind } from '../../../../core/lint/rule';
+import type { StoreFailure } from '../../../../lab/two-nodes/result';
+
+export function designKindFor({ store: { kind }, use }: StoreFailure): DesignKind {
+  if (kind === 'files') return 'files';
+  if (kind === 'broadcast') return 'messaging';
+  if (use !== 'state') return use === 'cache' ? 'cache' : 'rate-limit';
+  if (kind === 'registry') return 'entity';
+  return kind === 'term' ? 'configuration' : 'data';
+}
+
+const adviceByDesignKind: Partial<Record<DesignKind, string>> = {
+  files: 'Keep the files in object storage or in the database, or on a volume that every node mounts.',
+  messaging: 'Broadcast to the whole cluster, with `Phoenix.PubSub.broadcast` or a `:pg` group.',
+  cache: 'Broadcast each change, so that every node evicts its copy, and let entries expire in case a node misses one.',
+  'rate-limit': 'Count in a store that all nodes share, such as the database or Redis.',
+  entity: 'Register the process cluster-wide, with `:global`, Horde or syn, or keep its state in the database.',
+  configuration: 'Keep the value in the database, and broadcast each change so that every node reloads it.',
+};
+
+/** Returns one sentence of advice. */
+export function adviceForStore(failure: StoreFailure): string {
+  const { kind } = failure.store;
+  if (failure.rule === 'drill-state-lost-at-deploy')
+    return kind === 'files'
+      ? 'Keep the files in object storage or in the database, or on a volume that outlives a deploy.'
+      : 'Write the state to the database, and load it from there at the start or on a miss.';
+  return (
+    adviceByDesignKind[designKindFor(failure)] ??
+    (kind === 'process'
+      ? 'Keep the state in the database, or run the process once in the cluster under a cluster-wide name.'
+      : 'Keep the state in a shared store, such as the database or Redis; for pids, use a cluster-wide registry.')
+  );
+}

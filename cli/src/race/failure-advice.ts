@@ -1,0 +1,35 @@
+/** The advice that is printed below a race failure. */
+
+import { raceAdviceOf } from '../../../core/race-fixes/advice';
+import type { Candidate } from '../../../core/race-fixes/candidate';
+import type { Fix } from '../../../lab/race/proof/edit';
+import type { RaceFailure } from '../../../lab/race/result';
+
+const revisedAdvice = new WeakMap<RaceFailure, string>();
+
+/**
+ * Updates the advice for a finding's failures in all reports, so that it recommends no rejected edit. A unique index is also dropped if
+ * there were candidates and none was an index.
+ */
+export function reviseAdvice(failures: readonly RaceFailure[], built: readonly Candidate[], fix: Fix): string {
+  const ruledOut = built.filter(({ title }) => fix.tried.some((each) => each.title === title)).map(({ kind }) => kind);
+  if (built.length > 0 && !built.some(({ kind }) => kind === 'unique-index')) ruledOut.push('unique-index');
+  const adviceAfter = (failure: RaceFailure | undefined) =>
+    fix.status === 'proven' && fix.tried.length > 0 ? `${fix.edit.title}.` : raceAdviceOf(failure?.evidence, ruledOut);
+  for (const failure of failures)
+    if (adviceAfter(failure) !== raceAdviceOf(failure.evidence)) revisedAdvice.set(failure, adviceAfter(failure));
+  return adviceAfter(failures[0]);
+}
+
+/** Returns undefined for a crash, whose message already ends with advice, and for `info` failures other than an ordering tie. */
+export function adviceForFailure(failure: RaceFailure): string | undefined {
+  const { rule, kind, severity, isRetry, evidence, remedy } = failure;
+  if (rule === 'race-ordering-tie') return 'Also sort by a unique column.';
+  if (isRetry || severity === 'info') return undefined;
+  if (remedy) return remedy;
+  if (rule === 'race-nodes-differ') return "Move the state out of one node's memory, or update it on every node.";
+  if (revisedAdvice.has(failure)) return revisedAdvice.get(failure);
+  if (kind === 'hangs') return 'Take the locks in one order, and let no two processes call each other.';
+  if (kind === 'raises') return 'Handle the conflict in the call that loses, or take one lock before the check.';
+  return raceAdviceOf(evidence);
+}

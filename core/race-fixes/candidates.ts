@@ -1,0 +1,94 @@
+/** Builds candidate edits from the evidence of a race's failures. This is the entry point of the folder. */
+import type { Refusal } from '../lint/gate/change';
+import { prepareSuggestion, type SuggestionContext } from '../lint/suggestion';
+import { overlaps } from '../text/positions';
+import type { Evidence } from '../text/race-evidence';
+import { lowercaseFirst } from '../text/words';
+import type { Candidate } from './candidate';
+import { conditionalUpdates } from './conditional-update';
+import { costs, type Draft, distinctBy, type FileEdit } from './draft';
+import { oneTransaction } from './one-transaction';
+import { reloadCaveat, rowLocks } from './row-lock';
+import type { Scene } from './scene';
+import { editedFilesOf } from './suggested';
+import { uniqueIndexes } from './unique-index';
+
+/** Each candidate costs the lab one compilation and one race. */
+const maxCandidates = 4;
+
+/** Returns the candidates that pass the gate, in the order to try them. `failures` must start with the worst. */
+export function candidatesOf(
+  scene: Scene,
+  failures: readonly Evidence[],
+  context: SuggestionContext,
+  onRefusal?: (refusal: Refusal) => void,
+): readonly Candidate[] {
+  const [worst] = failures;
+  const races = failures.filter(({ isCrash }) => !isCrash);
+  const drafts = worst?.isCrash ? oneTransaction(scene, worst) : draftsFor(scene, races);
+  const candidates = new Map<string, Candidate>();
+  for (const draft of [...drafts].sort((x, y) => x.cost - y.cost)) {
+    const key = JSON.stringify(distinctEdits(draft.edits));
+    if (candidates.has(key) || candidates.size === maxCandidates) continue;
+    const checked = candidateOf(draft, context);
+    if ('reason' in checked) onRefusal?.(checked);
+    else candidates.set(key, checked);
+  }
+  return [...candidates.values()];
+}
+
+/**
+ * Returns all drafts for the races. A conditional update protects only one row, so it is also combined with a lock on another row that the
+ * calls change.
+ */
+function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
+  const [locks, conditionals] = [rowLocks(scene, races), conditionalUpdates(scene, races)];
+  const both = conditionals.flatMap((first) =>
+    locks
+      .filter(
+        ({ tables = [], caveats }) =>
+          caveats.every((each) => each === reloadCaveat) && tables.every((table) => !first.tables?.includes(table)),
+      )
+      .filter(({ tables = [] }) => tables.every((table) => races.some((race) => Object.keys(race.tables[table]?.changed ?? {}).length > 0)))
+      .slice(0, 1)
+      .map((lock) => ({
+        ...first,
+        harm: lock.harm,
+        title: `${first.title}, and ${lowercaseFirst(lock.title)}`,
+        caveats: [...first.caveats, ...lock.caveats],
+        edits: [...first.edits, ...lock.edits],
+        cost: first.cost + costs.lock,
+      })),
+  );
+  return [...uniqueIndexes(scene, races), ...locks, ...conditionals, ...both];
+}
+
+/** Removes duplicate edits: two functions of a module may need the same directive or private function. */
+const distinctEdits = (edits: Draft['edits']): Draft['edits'] =>
+  distinctBy(edits, ({ path, range, newText }) => JSON.stringify([path, range.start, range.end, newText]));
+
+/** Merges the imports of `from` and `lock`, because a second `import … only:` of a module would replace the first. */
+function withOneImport(edits: Draft['edits']): Draft['edits'] {
+  const imports = (edit: FileEdit, macro: string) => edit.newText.includes(`only: [${macro}: 2]`);
+  const hasOther = (edit: FileEdit, macro: string) =>
+    edits.some((other) => other.path === edit.path && other.range.start === edit.range.start && imports(other, macro));
+  return edits
+    .filter((edit) => !imports(edit, 'lock') || !hasOther(edit, 'from'))
+    .map((edit) =>
+      imports(edit, 'from') && hasOther(edit, 'lock') ? { ...edit, newText: edit.newText.replace('from: 2', '$&, lock: 2') } : edit,
+    );
+}
+
+function candidateOf(
+  { kind, title, caveats, harm, created, afterDeadlock, ...draft }: Draft,
+  context: SuggestionContext,
+): Candidate | Refusal {
+  const edits = withOneImport(distinctEdits(draft.edits));
+  if (edits.some((edit) => edits.some((other) => other !== edit && other.path === edit.path && overlaps(other.range, edit.range))))
+    return { title, reason: 'changes one place twice' };
+  const prepared = prepareSuggestion({ title, class: 'lab', edits }, context);
+  if ('reason' in prepared) return prepared;
+  const files = [...editedFilesOf(prepared, context), ...(created ? [{ path: created.path, before: undefined, after: created.text }] : [])];
+  const weaker = afterDeadlock && candidateOf(afterDeadlock, context);
+  return { kind, title, caveats, harm, files, ...(weaker && !('reason' in weaker) && { afterDeadlock: weaker }) };
+}

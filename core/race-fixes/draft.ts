@@ -1,0 +1,62 @@
+/** A draft is a candidate that has not yet been formatted or checked by the gate. This file also has helpers for building drafts. */
+import { type FileFacts, moduleOf, textOf } from '../elixir/facts';
+import type { Expr } from '../elixir/ir';
+import { addFunction } from '../lint/edits/definitions';
+import { freshName } from '../lint/edits/names';
+import type { Callable } from '../rules/race/edits/ecto-query';
+import type { TextEdit } from '../text/positions';
+import type { Candidate } from './candidate';
+
+export interface FileEdit extends TextEdit {
+  readonly path: string;
+}
+
+export interface Draft extends Omit<Candidate, 'files' | 'afterDeadlock'> {
+  readonly afterDeadlock?: Draft | undefined;
+  readonly edits: readonly FileEdit[];
+  /** The tables whose rows it locks or updates conditionally. */
+  readonly tables?: readonly string[];
+  readonly created?: { readonly path: string; readonly text: string };
+  /** The sum of its `costs`. The cheapest draft is tried first. */
+  readonly cost: number;
+}
+
+/** Penalties that rank drafts. A higher cost means that the edit is less welcome in review, or less likely to work. */
+export const costs = {
+  /** A unique index is the only fix that also protects code which the race did not run. */
+  index: 0,
+  /** A conditional update, where the second call is rejected in a serial run too. */
+  lockFree: 0.5,
+  lock: 1,
+  /** An index rejects very long values, which a lock would allow. */
+  longValues: 2,
+  /** A conditional update that gives the losing call an error which is new to its callers. */
+  conditional: 2,
+  /** Added once for each likelier choice of the table to lock. */
+  laterGuess: 1.5,
+  /** Only one of the two calls is edited. */
+  partial: 2,
+  /** One transaction spans all iterations of a loop. */
+  loop: 3,
+  /** A call takes a lock that its foreign key may make needless. */
+  needless: 0.5,
+  /** The edit makes a mail or a broadcast run before the commit. */
+  movesEffect: 4,
+} as const;
+
+export const editsIn = ({ path }: FileFacts, edits: readonly TextEdit[]): readonly FileEdit[] => edits.map((edit) => ({ ...edit, path }));
+
+/** Removes duplicates by key. Keeps the last item of each key, at the position of the first. */
+export function distinctBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] {
+  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
+}
+
+/** The name of a private function, and the edit that adds it unless an earlier edit has. */
+export function ensurePrivateFunction(file: FileFacts, near: Expr, wanted: string, define: (name: string) => string): Callable {
+  const compact = (code: string) => code.replace(/^[ \t]*#.*/gm, '').replace(/\s/g, '');
+  const module = moduleOf(file, near);
+  if (module && compact(textOf(file, module.range)).includes(compact(define(wanted)))) return { name: wanted, edits: [] };
+  const name = freshName(file, near, wanted);
+  const added = addFunction(file, near, define(name));
+  return { name, edits: added ? [added] : [] };
+}

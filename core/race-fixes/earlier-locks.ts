@@ -1,0 +1,29 @@
+/** Detects locks that earlier fixes have added. The evidence was recorded before those fixes, so only the source shows them. */
+import { callsIn, exprsIn } from '../elixir/facts';
+import { descendants, type Expr, isAtom } from '../elixir/ir';
+import type { ObservedStep } from '../text/race-evidence';
+import { opensTransaction } from './effects';
+import { type Frame, isPreload, reloadFunctionOf, type Trace, tableOfValue } from './rows';
+import { schemaNamed } from './scene';
+
+/** Whether a frame's function reloads a row of the table with a lock. */
+export function locksAlready(frame: Frame, table: string): boolean {
+  const reloads = callsIn(frame.file, frame.clause).filter(({ local, name }) => local && name === reloadFunctionOf(frame.trace.scene));
+  return reloads.some(({ args }) => tableOfValue(frame, args[0]) === table);
+}
+
+/**
+ * Whether `read` runs in a transaction that has locked a row of `table`. The transaction may have been seen in the run, or added by an edit
+ * since.
+ */
+export function readsUnderLock(trace: Trace, read: ObservedStep, table: string): boolean {
+  const { scene, pathTo } = trace;
+  const isLock = (e: Expr) =>
+    e.kind === 'call' && e.name === 'lock' && e.args[0]?.kind === 'alias' && schemaNamed(scene, e.args[0].name)?.table === table;
+  const locksFirst = ({ file, clause, call }: Frame) => exprsIn(file, clause).some((e) => isLock(e) && e.range.end <= call.range.end);
+  const path = pathTo(read);
+  const query = read.tables[0] === table ? path.at(-1)?.call : undefined;
+  const isClause = (e: Expr) => (e.kind === 'call' && e.name === 'lock') || (e.kind === 'pair' && isAtom(e.key, 'lock'));
+  const locksItself = query !== undefined && !isPreload(trace, read) && [...descendants(query)].some(isClause);
+  return (read.isInTransaction || opensTransaction(path)) && (locksItself || path.some(locksFirst));
+}

@@ -1,0 +1,96 @@
+/** Follows an error that an edit adds up through the project's callers, to see whether each has a clause for it. */
+
+import { usesOfPattern } from '../analysis/values/bindings';
+import { clausesOf } from '../analysis/values/data-flow';
+import { isTuple, mayMatch, type Shape, variablesOf } from '../analysis/values/pattern-matching';
+import { isStatement } from '../analysis/values/result-branches';
+import { ancestorsOf, type FileFacts, type FunctionDef, parentOf, textOf } from '../elixir/facts';
+import { type Call, type Clause, callsBelow, descendants, type Expr } from '../elixir/ir';
+import { isRepo } from '../rules/race/analysis/commits';
+import type { ExprInFile } from '../rules/race/analysis/row-history';
+import { isTransaction } from '../rules/race/edits/row-lock';
+import { callsOf } from './callers';
+import { isTransactionHelper, transactionAround } from './effects';
+import { definitionCalled, definitionNamed, type Scene } from './scene';
+
+const changeset: Shape = { kind: 'map', name: 'Changeset' };
+const multiErrorShape: Shape = ['error', undefined, changeset, undefined];
+const hasChangeset = (shape: Shape): boolean => shape === changeset || (isTuple(shape) && shape.some(hasChangeset));
+
+/** A changeset implements neither `String.Chars` nor a JSON or HTML encoder. */
+const convertsToText = (e: Expr | undefined): boolean =>
+  e?.kind === 'string' || (e?.kind === 'call' && /^(?:to_string|put_flash|text|json|send_resp|encode!|raise)$/.test(e.name));
+
+/** Whether all code that gets the result of a write accepts `{:error, changeset}`. False where the result cannot be followed. */
+export function callersHandleChangesetError(scene: Scene, [write, home]: ExprInFile): boolean {
+  const seen = new Set<string>();
+
+  function isTaken(file: FileFacts, e: Expr, shape: Shape): boolean {
+    const [parent, key] = [parentOf(file, e), JSON.stringify([file.path, e.id, shape])];
+    if (!parent || !hasChangeset(shape) || seen.has(key) || isStatement(file, e)) return true;
+    // Recursion can nest the error without end.
+    if (seen.add(key).size > 1000) return false;
+    const holder = parentOf(file, parent);
+    if (e.kind === 'fn' || e.kind === 'capture') return parent.kind === 'call' && byRunner(file, parent, shape);
+    if (parent.kind === 'match') return (byClauses(file, [{ patterns: [parent.pattern] }], shape) ?? false) && isTaken(file, parent, shape);
+    if (parent.kind === 'case' && parent.subject === e) return byClauses(file, parent.clauses, shape) ?? false;
+    if (parent.kind === 'with' && parent.steps.includes(e)) return true;
+    if (parent.kind === 'arrow' && holder?.kind === 'with') {
+      const clauses = [{ patterns: [parent.pattern], guard: parent.guard }, ...holder.otherwise];
+      return byClauses(file, clauses, shape) ?? (holder.otherwise.length === 0 && isTaken(file, holder, shape));
+    }
+    const def = file.owners.get(parent.id)?.def;
+    if (def) return byCallers(file, def, shape);
+    const wrapped =
+      parent.kind === 'tuple' && parent.items.map((item) => (item === e ? shape : item.kind === 'atom' ? item.value : undefined));
+    if (wrapped || ['block', 'clause', 'case', 'cond', 'if', 'with', 'try', 'fn'].includes(parent.kind))
+      return isTaken(file, parent, wrapped || shape);
+    if (parent.kind === 'binary') return /^(?:\|\||&&)$/.test(parent.operator) && isTaken(file, parent, shape);
+    if (parent.kind === 'call') return byCallee(file, parent, e, shape);
+    return shape === changeset && !convertsToText([...ancestorsOf(file, e)].find(({ kind }) => !['pair', 'map', 'list'].includes(kind)));
+  }
+
+  /** Whether the first clause that is sure to match handles the error. Undefined if there is no such clause. */
+  function byClauses(
+    file: FileFacts,
+    clauses: readonly Pick<Clause, 'patterns' | 'guard'>[],
+    shape: Shape,
+    index = 0,
+  ): boolean | undefined {
+    const isNarrow = (e: Expr) => e.kind === 'unary' || (e.kind === 'pair' && e.value.kind !== 'variable');
+    const pattern = clauses
+      .flatMap(({ patterns, guard }) => (guard ? [] : (patterns[index] ?? [])))
+      .find((each) => mayMatch(each, shape) && ![...descendants(each)].some(isNarrow));
+    return pattern && variablesOf(pattern, shape).every(([e, part]) => usesOfPattern(file, e).every((use) => isTaken(file, use, part)));
+  }
+
+  function byCallee(file: FileFacts, call: Call, argument: Expr, shape: Shape): boolean {
+    const callee = definitionCalled(scene, call);
+    if (callee) return byClauses(callee.file, clausesOf(callee.def), shape, call.args.indexOf(argument)) ?? false;
+    if (isRepo(call) && call.name === 'rollback') {
+      const transaction = transactionAround(file, call)?.call;
+      return transaction !== undefined && isTaken(file, transaction, ['error', shape]);
+    }
+    if (call.name === 'tap' || call.module === 'Ecto.Multi' || isTransaction(call)) return isTaken(file, call, shape);
+    return call.name === 'inspect' || (shape === changeset && !convertsToText(call));
+  }
+
+  /** Follows an error that is returned by a callback passed to `call`. */
+  function byRunner(file: FileFacts, call: Call, shape: Shape): boolean {
+    if (call.module === 'Ecto.Multi') return isTaken(file, call, multiErrorShape);
+    if (call.name === 'transact' || call.name === 'then' || isTransactionHelper(call.name)) return isTaken(file, call, shape);
+    return call.name === 'each';
+  }
+
+  function byCallers(file: FileFacts, def: FunctionDef, shape: Shape): boolean {
+    const calls = callsOf(scene, file, def);
+    if (calls.length > 0) return calls.every(([call, caller]) => isTaken(caller, call, shape));
+    if (!def.module.uses.some(({ range }) => /controller/i.test(textOf(file, range)))) return !def.name.startsWith('handle_');
+    // Phoenix passes the result of an action to the controller's fallback, and raises without one.
+    const [plug] = def.module.body.flatMap(callsBelow).find(({ name }) => name === 'action_fallback')?.args ?? [];
+    const fallback = plug?.kind === 'alias' ? definitionNamed(scene, plug.name, 'call', 2) : undefined;
+    return (fallback && byClauses(fallback.file, clausesOf(fallback.def), shape, 1)) ?? false;
+  }
+
+  return isTaken(home, write, write.kind === 'call' && write.module === 'Ecto.Multi' ? multiErrorShape : ['error', changeset]);
+}

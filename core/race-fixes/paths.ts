@@ -1,0 +1,116 @@
+/** Maps the stack trace of a step to the calls in the source, and restores the frames that tail calls have removed. */
+import { resultsOf } from '../analysis/values/data-flow';
+import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, firstFound, functionClauseOf, onceFor } from '../elixir/facts';
+import { type Call, type Capture, descendants, type Expr } from '../elixir/ir';
+import { isRepo } from '../rules/race/analysis/commits';
+import { lineAt, lineStarts } from '../text/positions';
+import type { ObservedCall, ObservedFrame, ObservedStep } from '../text/race-evidence';
+import { type Definition, definitionCalled, definitionNamed, fileAt, type Scene } from './scene';
+
+/** One function on the call path to a step, and the call in it that leads to the next. */
+export interface CallPathLink {
+  readonly file: FileFacts;
+  readonly clause: FunctionClause;
+  readonly call: Call | Capture;
+}
+
+/** A chain of calls, outermost first. */
+export type CallPath = readonly CallPathLink[];
+
+const maxTailCalls = 5;
+
+export function entryOf(scene: Scene, { name }: ObservedCall): Definition | undefined {
+  const [, module, fun = '', arity] = /^([\w.]+)\.([\w?!]+)\/(\d+)$/.exec(name) ?? [];
+  return definitionNamed(scene, module, fun, Number(arity));
+}
+
+/** Returns the call path to a step. It is empty for a step that loads an argument. */
+export function pathOf(scene: Scene, call: ObservedCall, step: ObservedStep): CallPath {
+  const frames = step.argument ? [] : [...step.stack].reverse().flatMap((frame) => callsAt(scene, frame));
+  const entry = entryOf(scene, call);
+  const [first] = frames;
+  const path = [...((entry && first && tailCalls(scene, entry, first.clause.def, maxTailCalls)) ?? [])];
+  for (const [at, { file, clause, calls }] of frames.entries()) {
+    const next = frames[at + 1]?.clause.def;
+    const inSteps = next && calls.some(isRepo) ? multiStepPaths(scene, file, clause, next) : [];
+    const onward =
+      inSteps[repeatIndexOf(step, call) % inSteps.length] ??
+      (next && shortestCallPath(scene, file, [...calls, ...calls.flatMap((e) => [...descendants(e)])], next, maxTailCalls));
+    const own = calls.find(isRepo) ?? calls.find((e) => !definitionCalled(scene, e)) ?? (calls[0] as Call);
+    // A closure is on the stack as the function that it is written in.
+    const earlier = path.findIndex((link) => link.clause === clause);
+    if (earlier >= 0) path.length = earlier;
+    path.push(...(onward ?? [{ file, clause, call: own }]));
+  }
+  return path;
+}
+
+/**
+ * Returns a call path for each `Ecto.Multi` step that tail-calls `to`. All steps have the transaction's stack trace, so only their order
+ * distinguishes them.
+ */
+const multiStepPaths = (scene: Scene, file: FileFacts, clause: FunctionClause, to: FunctionDef): readonly CallPath[] =>
+  exprsIn(file, clause)
+    .filter((e) => e.kind === 'call' && e.module === 'Ecto.Multi')
+    .sort((x, y) => x.range.end - y.range.end)
+    .map((step) => shortestCallPath(scene, file, tailExprsOf(step), to, maxTailCalls))
+    .filter((way) => way !== undefined);
+
+/** Counts the earlier steps with the same stack trace and tables. */
+function repeatIndexOf(step: ObservedStep, { steps }: ObservedCall): number {
+  const lookOf = ({ stack, tables }: ObservedStep) => JSON.stringify([stack, tables]);
+  return steps.slice(0, steps.indexOf(step)).filter((other) => lookOf(other) === lookOf(step)).length;
+}
+
+const cachedLineStarts = onceFor(({ text }: FileFacts) => lineStarts(text));
+
+/** Returns the calls whose name is on the line of a stack frame, or else the innermost call that spans that line. */
+function callsAt(
+  scene: Scene,
+  { path, line }: ObservedFrame,
+): readonly { file: FileFacts; clause: FunctionClause; calls: readonly Call[] }[] {
+  const file = fileAt(scene, path);
+  if (!file) return [];
+  const away = (offset: number) => lineAt(cachedLineStarts(file), offset) + 1 - scene.lineNow(path, line);
+  const all = file.exprs.filter((e): e is Call => e.kind === 'call' && away(e.range.start) <= 0 && away(e.range.end) >= 0);
+  const named = all.filter(({ callee }) => away(callee.end) === 0);
+  const calls = named.length > 0 ? named : all.slice(0, 1);
+  const clause = calls[0] && functionClauseOf(file, calls[0]);
+  return clause ? [{ file, clause, calls }] : [];
+}
+
+/** Returns the shortest path of tail calls from one of the expressions to the function `to`. */
+function shortestCallPath(scene: Scene, file: FileFacts, from: readonly Expr[], to: FunctionDef, most: number): CallPath | undefined {
+  const ways = from.flatMap((call) => {
+    const callee = call.kind === 'call' || call.kind === 'capture' ? definitionCalled(scene, call) : undefined;
+    const [clause, rest] = [functionClauseOf(file, call), callee && tailCalls(scene, callee, to, most - 1)];
+    return clause && rest ? [[{ file, clause, call: call as Call | Capture }, ...rest]] : [];
+  });
+  return ways.sort((x, y) => x.length - y.length)[0];
+}
+
+function tailCalls(scene: Scene, { file, def }: Definition, to: FunctionDef, most: number): CallPath | undefined {
+  if (def === to) return [];
+  return most <= 0 ? undefined : firstFound(def.clauses, ({ clause }) => shortestCallPath(scene, file, tailExprsOf(clause.body), to, most));
+}
+
+/** Returns the expressions in tail position, including those of callbacks passed to a tail call. */
+function tailExprsOf(e: Expr): readonly Expr[] {
+  return resultsOf(e).flatMap((end) => {
+    if (end.kind === 'binary') return tailExprsOf(end.right);
+    const given = end.kind === 'call' ? end.args : [];
+    return [
+      end,
+      ...given.flatMap((arg) =>
+        arg.kind === 'fn' ? arg.clauses.flatMap(({ body }) => tailExprsOf(body)) : arg.kind === 'capture' ? arg : [],
+      ),
+    ];
+  });
+}
+
+/** Returns the index of the last function invocation that both paths share, or -1 if there is none. */
+export function lastSharedIndex(x: CallPath, y: CallPath): number {
+  let at = -1;
+  while (x[at + 1] && x[at + 1]?.clause === y[at + 1]?.clause && x[at]?.call === y[at]?.call) at++;
+  return at;
+}

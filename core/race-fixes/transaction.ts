@@ -1,0 +1,228 @@
+/** Wraps statements in one transaction and preserves their result. Trailing mail and broadcasts run after the commit. */
+import { usesVariableBoundIn } from '../analysis/values/bindings';
+import { isResultUsed, statementsAfter } from '../analysis/values/result-branches';
+import { type FileFacts, functionClauseOf } from '../elixir/facts';
+import { type Call, descendants, type Expr, statementsOf } from '../elixir/ir';
+import { appendArgument, insertAt, replace } from '../lint/edits/basic';
+import { assignmentCode, codeOf, elixir, indented, replaceCode, spanOf, withCommentsAbove } from '../lint/edits/code';
+import { freshName } from '../lint/edits/names';
+import { sectionOf } from '../lint/edits/sections';
+import { isDependencyOlderThan } from '../project/project';
+import { isRepo } from '../rules/race/analysis/commits';
+import { isTransaction, transactionCall } from '../rules/race/edits/row-lock';
+import { contains, indentationAt, overlaps, type Range, type TextEdit } from '../text/positions';
+import { mayRunInTransaction } from './callers';
+import { ensurePrivateFunction } from './draft';
+import { splitOffEffects } from './effect-split';
+import { effectsSeenIn, hasEffect, transactionAround, transactionHelperNames } from './effects';
+import { ignoresFailure, isError, mayAbort, type ResultKind, writesAndFails } from './results';
+import type { Frame } from './rows';
+import { aliasedModuleName, repoOf, type Scene } from './scene';
+
+/** The information about a function that is needed to add a transaction to it. */
+export interface TransactionContext {
+  readonly scene: Scene;
+  readonly file: FileFacts;
+  /** The Repo's name as written in the function, with aliases applied. */
+  readonly repo: string;
+  /** Whether an expression has an effect outside of the database. */
+  acts(e: Expr): boolean;
+  /** Whether a call in the run committed a write and still returned an error. */
+  readonly keepsFailedWrites: boolean;
+}
+
+/** All frames must belong to one function. Returns undefined if its Repo is unknown. */
+export function transactionContextOf(frames: readonly Frame[]): TransactionContext | undefined {
+  const { trace, path, file, call } = frames[0] as Frame;
+  const { scene } = trace;
+  const [repo, seen] = [repoOf(scene, file, path.at(-1)?.call ?? call), frames.flatMap(effectsSeenIn)];
+  if (repo === undefined) return undefined;
+  const keepsFailedWrites = frames.some((frame) => frame.trace.call.writesAndFails);
+  return { scene, file, repo: aliasedModuleName(file, call, repo), acts: (e) => hasEffect(scene, file, e, seen), keepsFailedWrites };
+}
+
+interface TransactionPlan extends TransactionContext {
+  /** The expressions that must run in the transaction. All are in one function clause. */
+  readonly operations: readonly Expr[];
+  /** Statements to insert before the operations, such as the lock. */
+  readonly prelude: readonly string[];
+  /** Edits to apply inside the enclosed statements. */
+  readonly edits: readonly TextEdit[];
+  /** Whoever calls the function has a transaction open. */
+  readonly isInTransaction: boolean;
+}
+
+export interface TransactionEdits {
+  readonly edits: readonly TextEdit[];
+  readonly movesEffect: boolean;
+}
+
+export const statementsAround = (file: FileFacts, operations: readonly Expr[]): readonly Expr[] | undefined =>
+  sectionOf(file, operations, Number.POSITIVE_INFINITY)?.statements;
+
+export function wrapInTransaction(enclosure: TransactionPlan): TransactionEdits | undefined {
+  const { file, operations, prelude, edits } = enclosure;
+  const statements = statementsAround(file, operations);
+  if (!statements) return undefined;
+  const [first, ...more] = statements as [Expr, ...Expr[]];
+  // The steps of an `Ecto.Multi` are one transaction already.
+  const isStep = (e: Expr) => transactionAround(file, e)?.call.module === 'Ecto.Multi' || isTransaction(e);
+  if (prelude.length === 0 && more.length === 0 && operations.every(isStep) && operations.some((e) => transactionAround(file, e)))
+    return { edits, movesEffect: false };
+  // If an existing inner transaction has both the lock and the write, another one around it would protect nothing.
+  const inner = transactionAround(file, lastOf(operations));
+  if (
+    inner &&
+    isRepo(inner.call) &&
+    prelude.length === 0 &&
+    edits.length > 0 &&
+    edits.every(({ range }) => contains(inner.body.range, range))
+  )
+    return { edits: [...edits, ...immediateModeEdits(enclosure, inner.call)], movesEffect: false };
+  const around = transactionAround(file, first);
+  if (!around && !enclosure.isInTransaction) return joinTransaction(enclosure, statements) ?? newTransaction(enclosure, statements);
+  const begun = replaceStatements(file, statements, [...prelude, codeOf(file, rangeWithComments(file, statements), edits)].join('\n'));
+  return { edits: [begun, ...(around ? immediateModeEdits(enclosure, around.call) : [])], movesEffect: false };
+}
+
+function immediateModeEdits({ scene, file }: TransactionContext, call: Call): readonly TextEdit[] {
+  if (!scene.isSqlite || !isRepo(call) || call.args.length > 1) return [];
+  return (
+    appendArgument(file, call, 'mode: :immediate', '')?.edits ?? (call.parens ? [insertAt(call.parens.end, ', mode: :immediate')] : [])
+  );
+}
+
+const rangeWithComments = (file: FileFacts, statements: readonly Expr[]): Range => withCommentsAbove(file, spanOf(statements));
+
+/** Replaces the statements with `code`. Expands `def f(x), do: …` into a `do` block, and a one-line `fn x -> … end` into several lines. */
+function replaceStatements(file: FileFacts, statements: readonly Expr[], code: string): TextEdit {
+  const range = rangeWithComments(file, statements);
+  const closing = /^ +(?=end\b)/.exec(file.text.slice(range.end))?.[0];
+  if (closing && file.text.endsWith('-> ', range.start) && code.includes('\n')) {
+    const lines = indented(`\n  ${indented(code, '  ')}\n`, indentationAt(file.text, range.start));
+    return replace(
+      { start: range.start - 1, end: range.end + closing.length },
+      `${lines.trimEnd()}\n${indentationAt(file.text, range.start)}`,
+    );
+  }
+  const own = functionClauseOf(file, statements[0] as Expr);
+  const head = own?.oneLine && own.clause.range.end === range.end ? file.text.slice(own.clause.range.start, range.start) : '';
+  const keyword = /,\s*do:\s*$/.exec(head)?.[0];
+  if (!own || !keyword) return replaceCode(file, range, code);
+  const block = indented(` do\n  ${indented(code, '  ')}\nend`, indentationAt(file.text, own.clause.range.start));
+  return replace({ start: range.start - keyword.length, end: range.end }, block);
+}
+
+const lastOf = (operations: readonly Expr[]): Expr => operations.reduce((x, y) => (y.range.end > x.range.end ? y : x));
+
+/** If the last statement is a transaction, moves the earlier statements into it. */
+function joinTransaction(enclosure: TransactionPlan, statements: readonly Expr[]): TransactionEdits | undefined {
+  const { file, operations, prelude, edits, acts } = enclosure;
+  const [earlier, last] = [statements.slice(0, -1), statements.at(-1) as Expr];
+  const found = transactionAround(file, lastOf(operations));
+  if (!found || !isRepo(found.call) || found.call.range.start !== (last.kind === 'match' ? last.value : last).range.start) return undefined;
+  const moved = { start: rangeWithComments(file, statements).start, end: rangeWithComments(file, [last]).start };
+  const body = rangeWithComments(file, statementsOf(found.body));
+  const isLeftBehind = (e: Expr) => e.kind === 'variable' && !contains(body, e.range) && usesVariableBoundIn(file, e, moved);
+  if ([last, ...statementsAfter(file, last)].some((e) => [...descendants(e)].some(isLeftBehind))) return undefined;
+  if (!operations.every((e) => contains(moved, e.range) || contains(body, e.range))) return undefined;
+  const within = (part: Range) => edits.filter((edit) => contains(part, edit.range));
+  const code = [...prelude, codeOf(file, moved, within(moved)) + codeOf(file, body, within(body))].join('\n');
+  return {
+    edits: [replace(moved, ''), replaceCode(file, body, code), ...immediateModeEdits(enclosure, found.call)],
+    movesEffect: earlier.some(acts),
+  };
+}
+
+function newTransaction(enclosure: TransactionPlan, given: readonly Expr[]): TransactionEdits | undefined {
+  const { scene, file, operations, prelude, edits, acts } = enclosure;
+  const statements = extendForUsedBindings(file, given);
+  const [range, last] = [rangeWithComments(file, statements), statements.at(-1) as Expr];
+  const cut = splitOffEffects({ scene, file, statements, operations, write: lastOf(operations), acts });
+  const { value } = cut;
+  const inside = [...statements.slice(0, -1), value];
+  const isDeferred = (e: Expr) => cut.edits.some(({ range }) => contains(range, e.range));
+  if (ignoresFailure(scene, file, inside, (e) => isDeferred(e) || operations.some(({ range }) => contains(e.range, range))))
+    return undefined;
+
+  const isInValue = (edit: TextEdit) => contains(value.range, edit.range);
+  const all = [...edits, ...cut.edits];
+  const ending = replaceCode(file, last.range, codeOf(file, value.range, all.filter(isInValue)));
+  const body = [...prelude, codeOf(file, range, value === last ? all : [...all.filter((edit) => !isInValue(edit)), ending])].join('\n');
+  const isUsed = value !== last || cut.edits.length > 0 || isResultUsed(file, last);
+  const transaction = transactionCode(enclosure, inside, body, isUsed ? cut.results : []);
+
+  const name = freshName(file, last, 'result');
+  const isUnwrapped = isUsed && transaction.wrapsResult;
+  const code = !isUnwrapped
+    ? cut.around(transaction.code, name)
+    : last.kind === 'match' && value === last.value && cut.edits.length === 0
+      ? assignmentCode(`{:ok, ${codeOf(file, last.pattern.range)}}`, transaction.code)
+      : `${assignmentCode(`{:ok, ${name}}`, transaction.code)}\n\n${cut.around(name, name)}`;
+  const stays = (e: Expr) => e.kind === 'call' && !cut.edits.some((edit) => overlaps(edit.range, e.range));
+  return {
+    edits: [replaceStatements(file, statements, code), ...transaction.edits],
+    movesEffect: inside.some((statement) => [...descendants(statement)].some((e) => stays(e) && acts(e))),
+  };
+}
+
+/**
+ * Extends the statements to the end of their block if later code uses a variable that they bind. Only a match in the last statement can
+ * pass variables out of a transaction.
+ */
+function extendForUsedBindings(file: FileFacts, statements: readonly Expr[]): readonly Expr[] {
+  const last = statements.at(-1) as Expr;
+  const rest = statementsAfter(file, last);
+  const bound = { start: spanOf(statements).start, end: last.kind === 'match' ? last.range.start : last.range.end };
+  return rest.some((e) => usesVariableBoundIn(file, e, bound)) ? [...statements, ...rest] : statements;
+}
+
+interface TransactionCode {
+  readonly code: string;
+  readonly edits: readonly TextEdit[];
+  /** Whether `code` wraps the body's value as `{:ok, result}`. */
+  readonly wrapsResult: boolean;
+}
+
+/**
+ * Wraps the source text `body` in a transaction. `run` are the expressions that it executes.
+ * An error must be returned through a rollback: after a nested transaction or a constraint has failed, a commit would turn it into
+ * `{:error, :rollback}`. But a rollback also aborts a caller's transaction, which may be meant to continue after the error.
+ */
+export function transactionCode(
+  setting: TransactionContext,
+  run: readonly Expr[],
+  body: string,
+  results: readonly ResultKind[],
+): TransactionCode {
+  const { scene, file, repo, keepsFailedWrites } = setting;
+  const near = run[0] as Expr;
+  const call = (name: string, code: string) => transactionCall(`${repo}.${name}`, code, scene.isSqlite);
+  const commits = keepsFailedWrites || writesAndFails(scene, file, run);
+  const isTagged = results.length > 0 && results.every((kind) => kind === 'ok' || kind === 'error');
+  const mayFail = results.some(isError);
+  const needsRollback = results.includes('unknown') || (mayFail && mayAbort(scene, file, run));
+  const joins = mayRunInTransaction(scene, file, near);
+  if (!commits && isTagged && (!mayFail || (needsRollback && !joins)) && isDependencyOlderThan(scene.project, 'ecto', '3.13') === false)
+    return { code: call('transact', body), edits: [], wrapsResult: false };
+  if (commits || !needsRollback) return { code: call('transaction', body), edits: [], wrapsResult: true };
+  const rollback = elixir`
+    case fun.() do
+      error when elem(error, 0) == :error -> ${repo}.rollback(error)
+      result -> result
+    end`;
+  const opening = `${assignmentCode('{_status, result}', call('transaction', rollback))}\n\nresult`;
+  const joining = elixir`
+    if ${repo}.in_transaction?() do
+      fun.()
+    else
+      ${opening}
+    end`;
+  const define = (wanted: string) => elixir`
+    # Returns what \`fun\` returns. An error tuple rolls ${joins ? "back a new transaction, but not the caller's" : 'the transaction back'}.
+    defp ${wanted}(fun) do
+      ${joins ? joining : opening}
+    end`;
+  const own = ensurePrivateFunction(file, near, joins ? transactionHelperNames.joining : transactionHelperNames.opening, define);
+  return { code: transactionCall(own.name, body), edits: own.edits, wrapsResult: false };
+}

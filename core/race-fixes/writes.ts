@@ -1,0 +1,45 @@
+/** The call that hands a changeset to the Repo, and its options. */
+
+import { schemaOf } from '../analysis/stores/queries';
+import { definitionOf } from '../analysis/values/data-flow';
+import { callsTo } from '../elixir/facts';
+import type { Call, Expr } from '../elixir/ir';
+import { appendArgument, appendItem } from '../lint/edits/basic';
+import { codeOf, spliceArguments } from '../lint/edits/code';
+import { isRepo } from '../rules/race/analysis/commits';
+import type { TextEdit } from '../text/positions';
+import type { ObservedStep } from '../text/race-evidence';
+import type { CallPathLink } from './paths';
+import { type Trace, tableOfValue } from './rows';
+import { schemaNamed } from './scene';
+
+export interface Write {
+  readonly link: CallPathLink;
+  /** `Repo.update`, or the `Ecto.Multi.update` that a transaction ran. */
+  readonly call: Call;
+  /** The index of the changeset among its arguments. */
+  readonly index: number;
+}
+
+export function writeOf(trace: Trace, step: ObservedStep): Write | undefined {
+  const link = trace.pathTo(step).at(-1);
+  if (link?.call.kind !== 'call' || !isRepo(link.call)) return undefined;
+  if (link.call.name.replace('!', '') === step.does) return { link, call: link.call, index: 0 };
+  const isOfTable = (changeset: Expr | undefined): boolean => {
+    const made = changeset && definitionOf(link.file, changeset);
+    if (made?.kind !== 'call') return false;
+    const table = schemaNamed(trace.scene, schemaOf(link.file, made))?.table ?? tableOfValue(link, made.args[0]);
+    return table === step.tables[0];
+  };
+  const [call, ...more] = callsTo(link.file, [`Ecto.Multi.${step.does}`], link.clause).filter(({ args }) => isOfTable(args[2]));
+  return call && more.length === 0 ? { link, call, index: 2 } : undefined;
+}
+
+/** Appends keyword options to the write. Returns undefined if its options are not a literal list, or already have one of the keys. */
+export function withOptions({ link: { file }, call, index }: Write, options: readonly string[]): TextEdit | undefined {
+  const given = call.args[index + 1];
+  const text = options.join(', ');
+  if (!given) return appendArgument(file, call, text, '')?.edits[0] ?? spliceArguments(file, call, index + 1, 0, [text]);
+  const isTaken = options.some((option) => codeOf(file, given.range).includes(option.slice(0, option.indexOf(':') + 1)));
+  return given.kind === 'list' && !isTaken ? appendItem(file, given, text) : undefined;
+}

@@ -1,0 +1,20 @@
+/** The result type of this folder's searches: a place where the project coordinates nodes with its own code. */
+
+import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import type { PartKind } from '../../libraries/part';
+import { code } from '../../text/markdown';
+import type { Place } from '../../text/positions';
+
+export interface CustomComponent extends Place {
+  readonly kind: PartKind;
+  /** The display name, with code in backticks. Results with the same kind and name are listed as one item. */
+  readonly name: string;
+  readonly note?: string;
+}
+
+/** The function or module around an expression, in backticks. */
+export function enclosingNameOf(file: FileFacts, e: Expr): string {
+  const def = functionClauseOf(file, e)?.def;
+  return code(def ? `${def.module.name}.${def.name}/${def.arity}` : (moduleOf(file, e)?.name ?? file.path));
+}
