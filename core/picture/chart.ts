@@ -3,6 +3,7 @@
  * script and without scaling its text. It uses no inline styles, which the editor's content security policy forbids.
  */
 import { escapeXml, group, round, text, widthOf } from '../text/svg';
+import { isOneOf } from '../text/one-of';
 import { seconds } from '../text/words';
 import { type Scale, scaleOf, spreadApart } from './scale';
 import { markKinds, positionedAt, spanBar, spanKinds } from './shapes';
@@ -143,7 +144,7 @@ export function describeMark({ at, detail }: Mark): string {
 }
 
 function isUrgent({ kind, isBlamed }: Span): boolean {
-  return isBlamed ?? ['lost', 'duplicated', 'failing', 'broken'].includes(kind);
+  return isBlamed ?? isOneOf(kind, 'lost', 'duplicated', 'failing', 'broken');
 }
 
 function spansView(spans: readonly Span[], y: number, scale: Scale): string {

@@ -1,6 +1,7 @@
 /** Reads `config/*.exs` into a list of settings, in the order in which Mix applies them. */
 
 import type { SourceFile } from '../analysis/sources/project-sources';
+import { isOneOf } from '../text/one-of';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { type Entry, entriesOf, environmentMark, keyOf, optionsOf, templateOf, type Value } from '../analysis/values/evaluation/value';
 import { ancestorsOf, type FileFacts, moduleOf, onceFor } from '../elixir/facts';
@@ -135,7 +136,7 @@ export function settingOf(
 export const isUnconditional = ({ conditions, environment, path }: ConfigEntry): boolean =>
   conditions <= (environment !== undefined && environmentsOfPath(path) !== environmentBit(environment) ? 1 : 0);
 
-const isLiteral = (e: Expr): boolean => /^(?:atom|alias|integer|float|string|charlist|tuple|map)$/.test(e.kind);
+const isLiteral = (e: Expr): boolean => isOneOf(e.kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'tuple', 'map');
 
 interface ImportTarget {
   readonly path: string;

@@ -1,5 +1,6 @@
 /** Classifies a project's build, config and deployment files, and wraps the non-Elixir ones so that findings can be reported in them. */
 import { Lexer } from 'yaml';
+import { isOneOf } from '../text/one-of';
 import { isFetchedOrBuilt } from '../analysis/sources/file-role';
 import type { Comment, FileFacts } from '../elixir/facts';
 
@@ -22,7 +23,7 @@ export function isProjectFile(path: string): boolean {
  */
 export function isManifest(path: string): boolean {
   const kind = manifestKindOf(path);
-  return kind !== undefined && ['image', 'fly', 'flags', 'shell', 'yaml'].includes(kind) && !path.startsWith('../') && isProjectFile(path);
+  return kind !== undefined && isOneOf(kind, 'image', 'fly', 'flags', 'shell', 'yaml') && !path.startsWith('../') && isProjectFile(path);
 }
 
 /** Whether the relative path is the `mix.exs` of another project in the repository. Such files are read as text, not parsed. */

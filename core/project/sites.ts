@@ -1,6 +1,7 @@
 /** Finds the places where code starts or uses a module, with the arguments and options passed. */
 
 import { visibleNodesBehind } from '../analysis/nodes/visible-nodes';
+import { isOneOf } from '../text/one-of';
 import { type Derive, sourceOf } from '../analysis/sources/project-sources';
 import { type Find, nameSegmentsOf, type Words } from '../analysis/summaries/project-code';
 import { branchEndsOf, definitionOf, definitionsOf } from '../analysis/values/data-flow';
@@ -145,7 +146,7 @@ export interface StartSite extends Site {
 export function startSiteOf(file: FileFacts, { module, whole, at, args, options, callback }: Start): StartSite {
   const list = definitionOf(file, options);
   const isWritten = list.kind === 'list' && !list.tail && list.items.every((item) => item.kind === 'pair' && item.key.kind === 'atom');
-  const mayBeData = whole.kind === 'tuple' && whole.items.length === 2 && /^(?:atom|variable)$/.test(list.kind);
+  const mayBeData = whole.kind === 'tuple' && whole.items.length === 2 && isOneOf(list.kind, 'atom', 'variable');
   const isComplete = isWritten && args.length === 1 && list.items.length > 0;
   const owner = functionClauseOf(file, whole);
   const [parameter] = owner?.def.name === 'init' ? owner.clause.patterns : [];

@@ -1,6 +1,7 @@
 /** Finds a file's libcluster topologies: in config, variables, module attributes and child specs. */
 
 import { roleOf } from '../analysis/sources/file-role';
+import { isOneOf } from '../text/one-of';
 import { clausesOf } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { entriesOf, type ListValue, optionsOf, textOf, type Value, variableReadBy } from '../analysis/values/evaluation/value';
@@ -231,13 +232,13 @@ function addTopologies(to: Collector, topologies: Value, reached: Environments, 
 /** Splits options chosen by a conditional into one list per branch. Evaluation merges them, but each is a separate topology. */
 function branchesOf(file: FileFacts, options: ListValue): readonly ListValue[] {
   const strategies = options.items.filter(isStrategyEntry);
-  const isChosen = strategies.length > 1 || /^(?:if|case|cond|with|try)$/.test(options.expr.kind);
+  const isChosen = strategies.length > 1 || isOneOf(options.expr.kind, 'if', 'case', 'cond', 'with', 'try');
   if (options.expr.kind === 'list' || !options.open || !isChosen) return [];
   return strategies.flatMap(({ expr }) => {
     const written = parentOf(file, expr);
     const value = written && evaluate(file, written);
     // A list that is an operand or argument may get more options.
-    const isPart = written !== undefined && /^(?:binary|call|match|attribute-write)$/.test(parentOf(file, written)?.kind ?? '');
+    const isPart = written !== undefined && isOneOf(parentOf(file, written)?.kind, 'binary', 'call', 'match', 'attribute-write');
     return value?.kind === 'list' ? { ...value, open: value.open || isPart } : [];
   });
 }

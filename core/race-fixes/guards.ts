@@ -1,6 +1,7 @@
 /** Decides in which function a racing call must lock a row, and how that function identifies the row. */
 
 import { type Binding, bindingAt, bindingOf, bindingsUsedIn, usesOf } from '../analysis/values/bindings';
+import { isOneOf } from '../text/one-of';
 import { dependenciesInFileOf, onlyCallOf, precedes } from '../analysis/values/data-flow';
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorsOf, exprsIn, type FileFacts, firstFound, parentOf, textOf } from '../elixir/facts';
@@ -278,7 +279,7 @@ function lockByVariable(site: LockSite): LockPlan | undefined {
     if (!row || !precedes(site.file, e, site.call) || tableOfBinding(site, row) !== table) return [];
     const isMatched = changedColumnAccesses(site).some((mention) => mention.kind === 'pair' && mention.range.start < e.range.end);
     if (isMatched || row.clause?.guard) return [];
-    if (row.source.from !== 'value' || /^(?:field|variable)$/.test(row.source.expr.kind))
+    if (row.source.from !== 'value' || isOneOf(row.source.expr.kind, 'field', 'variable'))
       return ownReads.every((read) => isPreload(trace, read)) ? [row] : [];
     const reads = readsIn(site, row.source.expr).filter((read) => trace.staleReads.includes(read));
     const isReplaced = reads.length > 0 && reads.every((read) => ownReads.includes(read) && !filtersOnChanged(site, read));

@@ -1,6 +1,7 @@
 /** Follows an error that an edit adds up through the project's callers, to see whether each has a clause for it. */
 
 import { usesOfPattern } from '../analysis/values/bindings';
+import { isOneOf } from '../text/one-of';
 import { clausesOf } from '../analysis/values/data-flow';
 import { isTuple, mayMatch, type Shape, variablesOf } from '../analysis/values/pattern-matching';
 import { isStatement } from '../analysis/values/result-branches';
@@ -43,11 +44,11 @@ export function callersHandleChangesetError(scene: Scene, [write, home]: ExprInF
     if (def) return byCallers(file, def, shape);
     const wrapped =
       parent.kind === 'tuple' && parent.items.map((item) => (item === e ? shape : item.kind === 'atom' ? item.value : undefined));
-    if (wrapped || ['block', 'clause', 'case', 'cond', 'if', 'with', 'try', 'fn'].includes(parent.kind))
+    if (wrapped || isOneOf(parent.kind, 'block', 'clause', 'case', 'cond', 'if', 'with', 'try', 'fn'))
       return isTaken(file, parent, wrapped || shape);
     if (parent.kind === 'binary') return /^(?:\|\||&&)$/.test(parent.operator) && isTaken(file, parent, shape);
     if (parent.kind === 'call') return byCallee(file, parent, e, shape);
-    return shape === changeset && !convertsToText([...ancestorsOf(file, e)].find(({ kind }) => !['pair', 'map', 'list'].includes(kind)));
+    return shape === changeset && !convertsToText([...ancestorsOf(file, e)].find(({ kind }) => !isOneOf(kind, 'pair', 'map', 'list')));
   }
 
   /** Whether the first clause that is sure to match handles the error. Undefined if there is no such clause. */

@@ -1,6 +1,7 @@
 /** Classifies the values that code can return, to decide when a transaction around it commits or rolls back. */
 
 import { defineCallSearch, findInExpr } from '../analysis/calls/call-graph';
+import { isOneOf } from '../text/one-of';
 import { bindingOf } from '../analysis/values/bindings';
 import { bodiesOf, branchesOf, exprsRunBy } from '../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../elixir/facts';
@@ -71,7 +72,7 @@ function kindOfLiteral(e: Expr): ResultKind {
   const [tag, isPair] = [atomOrTagOf(e), tupleItems(e, 2).length > 0];
   if (tag === 'error') return isPair ? 'error' : 'failure';
   if (tag === 'ok') return isPair ? 'ok' : e.kind === 'atom' ? ':ok' : 'other';
-  return /^(?:atom|tuple|list|map|string|integer|float)$/.test(e.kind) ? 'other' : 'unknown';
+  return isOneOf(e.kind, 'atom', 'tuple', 'list', 'map', 'string', 'integer', 'float') ? 'other' : 'unknown';
 }
 
 /** Returns the result kinds that fail to match a `with` step. Without an `else`, the `with` returns them. */

@@ -1,6 +1,7 @@
 /** The risk that each kind of component has in a partition, with advice for when no finding covers it. */
 
 import { leaderPerSide } from '../libraries/oban';
+import { isOneOf } from '../text/one-of';
 import type { ReviewedPart } from './facts';
 
 export interface Concern {
@@ -102,7 +103,7 @@ export function concernOf({ kind, consistency, items, isPerNode, findings }: Rev
   return consistency === 'unmerged' ? staleCopies : consistency === 'lease' ? lostLock : undefined;
 }
 
-export const isOwnProtocol = ({ kind }: ReviewedPart): boolean => /^(?:own-consensus|own-election|guarded-election|decision)$/.test(kind);
+export const isOwnProtocol = ({ kind }: ReviewedPart): boolean => isOneOf(kind, 'own-consensus', 'own-election', 'guarded-election', 'decision');
 
 /** Returns the parts that have a concern, most severe first. */
 export function partsWithConcerns(parts: readonly ReviewedPart[]): readonly ReviewedPart[] {

@@ -1,6 +1,7 @@
 /** Builds the review's partition table: the cluster split in two, with a row per component. */
 
 import type { Consistency } from '../libraries/part';
+import { isOneOf } from '../text/one-of';
 import { majority } from '../libraries/quorum';
 import type { Tone } from '../picture/look';
 import type { FileLine } from './analysed-project';
@@ -31,7 +32,7 @@ export interface Cut {
 /** The example cluster size, used if the files specify none. */
 const defaultNodeCount = 3;
 
-const isNodeLocalPart = ({ kind }: ReviewedPart): boolean => /^(?:ets|local-cache|local-rate-limit|node-events)$/.test(kind);
+const isNodeLocalPart = ({ kind }: ReviewedPart): boolean => isOneOf(kind, 'ets', 'local-cache', 'local-rate-limit', 'node-events');
 
 export function cutOf({ cluster, parts: all }: ReviewFacts): Cut {
   const { scale } = cluster;

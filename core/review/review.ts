@@ -1,6 +1,7 @@
 /** A review of a project's cluster: what it is, which parts are spread over nodes, what happens to each in a partition, and what to do. Plain data. */
 
 import { packageOf } from '../libraries/functions';
+import { isOneOf } from '../text/one-of';
 import { partKinds } from '../libraries/kinds';
 import type { PartKind } from '../libraries/part';
 import type { Rule, Severity } from '../lint/rule';
@@ -87,7 +88,7 @@ export function reviewProject(input: ReviewInput): Review {
   const components = all
     .filter(({ kind }) => !kind.onlyInCluster || cluster.evidence !== 'none' || runsMultipleInstances(project))
     // Skip elections in files with an `election-*` finding, which the `decision` kind already lists.
-    .filter(({ kind, at }) => !/^(?:own|guarded)-election$/.test(kind.id) || !elections.some(({ path }) => path === at.path));
+    .filter(({ kind, at }) => !isOneOf(kind.id, 'own-election', 'guarded-election') || !elections.some(({ path }) => path === at.path));
   const present = new Set(components.map(({ kind }) => kind.id));
   const placed = findings.map((finding) => ({ home: sectionOf(finding.rule.id, present), finding: toReviewFinding(finding, own) }));
   const at = (home: string): readonly ReviewFinding[] => placed.flatMap((one) => (one.home === home ? one.finding : []));

@@ -1,6 +1,7 @@
 /** Turns a cause into a reported failure: rule, message, source location and the steps that led to it. */
 
 import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
+import { isOneOf } from '../../core/text/one-of';
 import { consoleLabel, type DrillEvent, type DrillHistory, type Report, type Timeline } from '../history/drill';
 import { type Baseline, baselineOf } from '../oracles/drill/baseline';
 import { type Cause, ruleOf } from '../oracles/drill/causes';
@@ -221,7 +222,7 @@ function stepsOf(
   const related = [...sightings, ...consequences].map(({ problem }) => problem);
   const past = events.filter(({ at }) => at <= first.at);
   const began = past.filter(({ type }) => type === 'scenario').at(-1)?.at ?? 0;
-  const isExit = ['application-exits', 'boot-fails', 'boot-hangs'].includes(first.problem.kind);
+  const isExit = isOneOf(first.problem.kind, 'application-exits', 'boot-fails', 'boot-hangs');
   const belongs = ({ node, report, at }: Extract<DrillEvent, { type: 'report' }>) => {
     if (at < began || report.kind === 'holder-down') return false;
     if (report.kind === 'mnesia-inconsistent') return first.problem.kind === 'mnesia-split';

@@ -149,7 +149,7 @@ const callsByName = defineCallIndex('calls by name', ({ calls }) => {
 /** How many calls deep a search goes. Real matches are rarely deeper. */
 export const maxCallDepth = 3;
 
-const isOneOf = (wanted: ReadonlySet<LibraryEffect>, library: LibraryFunction | undefined): boolean =>
+const hasWantedEffect = (wanted: ReadonlySet<LibraryEffect>, library: LibraryFunction | undefined): boolean =>
   library !== undefined && wanted.has(library.does);
 
 /** Finds the first matching call that runs in the same process when a call does: the call itself, or one that it leads to. */
@@ -289,7 +289,7 @@ export const isSiteOfCall = (site: CallSite, { callee }: Call): boolean =>
 /** Whether a call has one of the `wanted` effects, directly or through its callees. */
 export function leadsToEffect(code: Code, call: PartialStep, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): boolean {
   const library = libraryOf(code, call);
-  if (isOneOf(wanted, library)) return true;
+  if (hasWantedEffect(wanted, library)) return true;
   return hops > 0 && calleesOf(code, call).some((callee) => calleeLeadsToEffect(code, callee, call, wanted, hops - 1));
 }
 
@@ -314,7 +314,7 @@ const noSchemas: ReadonlySet<string> = new Set();
 export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): ReadonlySet<string> {
   return schemasMemo(code, fn, `${hops} ${[...wanted].join()}`, () =>
     withSeparateBudget(() => {
-      const isHere = fn.steps.some((step) => isOneOf(wanted, libraryOf(code, step)));
+      const isHere = fn.steps.some((step) => hasWantedEffect(wanted, libraryOf(code, step)));
       const own = isHere ? schemasNamed(code, fn.names) : [];
       return new Set([...own, ...fn.steps.flatMap((step) => [...schemasOf(code, step, wanted, hops)])]);
     }),

@@ -1,6 +1,7 @@
 /** Recognises lists and counts of nodes, and whether they come from the currently connected nodes or from a fixed list. */
 
 import { type FileFacts, firstFound, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { arrowValuesOf, type Call, calledName, children, type Expr } from '../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
 import { sameFileCallers, someCallPath } from '../solver/call-paths';
@@ -88,7 +89,7 @@ const memoizedShrinkingSource = onceFor((total: Expr, file: FileFacts) => shrink
 /** Whether `e` is computed in `init/1` and stored in the state, so it does not shrink afterwards. */
 const isStoredByInit = (file: FileFacts, e: Expr): boolean =>
   functionClauseOf(file, e)?.def.name === 'init' &&
-  /^(?:pair|tuple)$/.test(parentOf(file, e)?.kind ?? '') &&
+  isOneOf(parentOf(file, e)?.kind, 'pair', 'tuple') &&
   !mayComeFrom(file, e, 'parameter', 'call');
 
 const isSelection = (e: Expr): e is Call => /^Enum\.(?:filter|reject|count)$/.test(calledName(e));

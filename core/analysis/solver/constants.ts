@@ -1,6 +1,7 @@
 /** Resolves an argument to a literal, through an attribute, a variable, a default argument or a field of a server's state. */
 
 import { type FileFacts, type FunctionDef, isProcess, moduleOf, textOf } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { children, type Expr, isAtom } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { fieldWritesIn } from '../summaries/field-writes';
@@ -34,10 +35,10 @@ export function constantBehind(file: FileFacts, e: Expr, elsewhere: IsPassedElse
 }
 
 /** Matches `nil`, `[]` and `%{}`. These are placeholders rather than constants: unseen code may fill them. */
-const isEmpty = (e: Expr): boolean => isAtom(e, 'nil') || (/^(?:list|map)$/.test(e.kind) && children(e).length === 0);
+const isEmpty = (e: Expr): boolean => isAtom(e, 'nil') || (isOneOf(e.kind, 'list', 'map') && children(e).length === 0);
 
 function isLiteral(e: Expr, depth = 0): boolean {
-  if (!/^(?:atom|alias|integer|float|string|charlist|list|tuple|pair|map)$/.test(e.kind)) return depth > 0 && e.kind === 'attribute';
+  if (!isOneOf(e.kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'list', 'tuple', 'pair', 'map')) return depth > 0 && e.kind === 'attribute';
   const parts = children(e);
   return depth < 6 && parts.length <= 20 && parts.every((part) => isLiteral(part, depth + 1));
 }

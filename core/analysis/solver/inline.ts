@@ -1,6 +1,7 @@
 /** Inlines a wrapper's body at a call, in the IR. */
 
 import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, children, descendants, type Expr, onlyClauseOf } from '../../elixir/ir';
 import { type Emit, mapChildren } from '../../elixir/rewrite';
 import { countSteps } from '../../elixir/step-budget';
@@ -81,7 +82,7 @@ export function canSubstituteArgument(argument: Expr, name: string, body: Expr):
   const binds = (e: Expr): boolean => isUse(e) || (e.kind !== 'unary' && children(e).some(binds));
   if (patterns.some(binds)) return false;
   if (![...descendants(argument)].some(({ kind }) => kind === 'call' || kind === 'fn' || kind === 'apply')) return true;
-  const isDeferred = parts.some((e) => /^(?:fn|for|clause)$/.test(e.kind) && [...descendants(e)].some(isUse));
+  const isDeferred = parts.some((e) => isOneOf(e.kind, 'fn', 'for', 'clause') && [...descendants(e)].some(isUse));
   return parts.filter(isUse).length === 1 && (argument.kind === 'fn' || !isDeferred);
 }
 

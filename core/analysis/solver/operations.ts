@@ -15,6 +15,7 @@ import {
   functionsIn,
   onceFor,
 } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, children, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { mapChildren, rewriteFacts } from '../../elixir/rewrite';
 import { OutOfSteps, withSeparateBudget } from '../../elixir/step-budget';
@@ -70,8 +71,8 @@ function buildInlinedFile(file: FileFacts, code: Code | undefined): InlinedFile 
   const defaults = new Map<Expr, readonly (readonly [index: number, value: Expr])[]>();
   const opaque: Range[] = [];
   function resolve(e: Expr): void {
-    if (/^(?:list|tuple|pair|map)$/.test(e.kind)) for (const part of children(e)) resolve(part);
-    const value = /^(?:attribute|variable|field|access|call)$/.test(e.kind) ? constantBehind(file, e, elsewhere) : undefined;
+    if (isOneOf(e.kind, 'list', 'tuple', 'pair', 'map')) for (const part of children(e)) resolve(part);
+    const value = isOneOf(e.kind, 'attribute', 'variable', 'field', 'access', 'call') ? constantBehind(file, e, elsewhere) : undefined;
     if (value) constants.set(e, value);
     if (value && children(value).length > 0) opaque.push(e.range);
   }

@@ -1,6 +1,7 @@
 /** Follows a result of a known shape, such as `{:badrpc, _}`, to the clauses that match it. */
 
 import { ancestorsOf, callsAt, callsTo, type FileFacts, fullNameOf, functionClauseOf, parentOf } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, type Clause, descendants, type Expr, isAtom, tupleItems } from '../../elixir/ir';
 import type { Place } from '../../text/positions';
 import type { Code } from '../summaries/project-code';
@@ -49,7 +50,7 @@ export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '
     const by = parentOf(file, e) ?? e;
     const note = (kind: Outcome['kind'], branch?: Branch) => outcomes.push({ kind, at, by, shape, branch });
     const go = (next: Expr, value = shape, calls = entered) =>
-      places.has(next) || places.set(next, { at: /^(?:variable|tuple)$/.test(next.kind) ? next : at, shape: value, entered: calls });
+      places.has(next) || places.set(next, { at: isOneOf(next.kind, 'variable', 'tuple') ? next : at, shape: value, entered: calls });
     const takes = (pattern: Expr | undefined, guard: Expr | undefined, body: Expr, calls = entered): boolean => {
       if (!pattern || clauseMatches({ patterns: [pattern], guard }, shape) === false) return false;
       // A pinned pattern (`^expected`) is assumed never to match a failure.

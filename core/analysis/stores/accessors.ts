@@ -1,6 +1,7 @@
 /** Inspects the code behind a getter and a setter: whether they use the same key, and whether another process can reach their store. */
 
 import { callsAt, callsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, calledName, type Expr, onlyClauseOf, tupleItems } from '../../elixir/ir';
 import { argumentOf, libraryFunctionOf } from '../../libraries/functions';
 import {
@@ -33,7 +34,7 @@ function addressOf(file: FileFacts, given: Expr | undefined): Address {
   const e = given && definitionOf(file, given);
   if (e?.kind === 'tuple') return e.items.map((item) => addressOf(file, item));
   if (e?.kind === 'string') return typeof e.parts[0] === 'string' ? `${e.parts[0]}${e.parts[1] ? '' : '\n'}` : '';
-  return e && /^(?:atom|alias|integer)$/.test(e.kind) ? `${constantOf(file, e)}\n` : '';
+  return e && isOneOf(e.kind, 'atom', 'alias', 'integer') ? `${constantOf(file, e)}\n` : '';
 }
 
 function mayBeEqual(a: Address, b: Address = ''): boolean {

@@ -12,6 +12,7 @@ import {
   moduleOf,
   onceFor,
 } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, calledName, descendants, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
@@ -118,7 +119,7 @@ const namedLocksIn = onceFor((clause: CodeUnit, file: FileFacts) =>
 
 /** Returns the calls whose closure or `do` block contains `e`, innermost first. */
 const enclosingBlockCalls = (file: FileFacts, e: Expr): readonly Call[] =>
-  [...ancestorPairsOf(file, e)].flatMap(([above, below]) => (above.kind === 'call' && /^(?:fn|block)$/.test(below.kind) ? above : []));
+  [...ancestorPairsOf(file, e)].flatMap(([above, below]) => (above.kind === 'call' && isOneOf(below.kind, 'fn', 'block') ? above : []));
 
 /** The expressions in a clause that may take a lock, by enclosing transaction. They are grouped by callee, so each is analysed once. */
 const lockCandidatesIn = onceFor((clause: CodeUnit, file: FileFacts) => {

@@ -1,6 +1,7 @@
 /** Recognises operations that take a lock, from library calls and SQL or Redis commands rather than from the project's function names. */
 
 import { ancestorsOf, enclosing, type FileFacts, parentOf, textOf } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, calledName, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../elixir/ir';
 import { lockCalls, lockRequests } from '../../libraries/etcd';
 import { type FunctionReference, hasAnyEffect, libraryModuleOf, modulesWithEffect } from '../../libraries/functions';
@@ -51,7 +52,7 @@ const lockWords = /lock|FOR[ _]|ISOLATION|NX\b|WATCH|exclusive|acquire=|coordina
 
 /** Returns the lock that a string, sigil, atom or `quote` requests, judging by its source text. */
 function lockOfText(file: FileFacts, e: Expr): Lock | undefined {
-  const text = /^(?:string|charlist|sigil|quote|atom)$/.test(e.kind) ? textOf(file, e.range) : '';
+  const text = isOneOf(e.kind, 'string', 'charlist', 'sigil', 'quote', 'atom') ? textOf(file, e.range) : '';
   const lock = lockWords.test(text) ? lockOfCommand(file, e, text) : undefined;
   return lock && !isLogOrErrorMessage(file, e) && !isOnlyCompared(file, e) ? lock : undefined;
 }

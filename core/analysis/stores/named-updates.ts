@@ -1,6 +1,7 @@
 /** Lost updates through stores that no library describes: a write whose value is computed from a read of the same module and arguments. */
 
 import { collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, descendants, type Expr, isVariable, onlyClauseOf, tagOf } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Code } from '../summaries/project-code';
@@ -86,7 +87,7 @@ function isSamePlace(file: FileFacts, { via, name, args, call }: StoreOperation,
   if (!extra) return true;
   if (more.length > 0) return false;
   if (place.length > 0)
-    return !/^(?:variable|field|string)$/.test(extra.kind) || (extra.kind === 'variable' && /default|opt/.test(extra.name));
+    return !isOneOf(extra.kind, 'variable', 'field', 'string') || (extra.kind === 'variable' && /default|opt/.test(extra.name));
   const record = definitionOf(file, value);
   const isUpdate = record.kind === 'call' && utilityModules.has(record.module ?? '') && /^(?:put|update)/.test(record.name);
   const changed = record.kind === 'map' ? record.base : isUpdate && record.args[0];
@@ -134,7 +135,7 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   if (backing.has('private') || !backing.has('unknown') || (isHandedIn && !isSum)) return false;
   // An Erlang module that the library tables do not describe is assumed to hold per-process data or settings.
   if (module.startsWith(':') || (!first && !isSum && !storeNamePattern.test(module) && nounOfWrite(writing.name) !== '')) return false;
-  if (!first || /^(?:atom|alias|attribute|string|tuple)$/.test(first.kind) || isCalledForEffect(file, write.call)) return true;
+  if (!first || isOneOf(first.kind, 'atom', 'alias', 'attribute', 'string', 'tuple') || isCalledForEffect(file, write.call)) return true;
   if (isConsumed(file, write.call)) return false;
   return storeNamePattern.test(module) || /^(?:write|store|save|persist)/.test(call.name) || (place.length === 1 && module !== '');
 }
@@ -158,4 +159,4 @@ function isCalledForEffect(file: FileFacts, call: Call): boolean {
   return isStatement(file, call) || patternsAt(file, call).some((pattern) => pattern.kind === 'atom' || tagOf(pattern) === 'ok');
 }
 
-const isConsumed = (file: FileFacts, call: Call): boolean => /^(?:match|call|tuple|pair|list)$/.test(parentOf(file, call)?.kind ?? '');
+const isConsumed = (file: FileFacts, call: Call): boolean => isOneOf(parentOf(file, call)?.kind, 'match', 'call', 'tuple', 'pair', 'list');

@@ -1,6 +1,7 @@
 /** Extracts wrappers: small functions around a library operation, as plain data that can be inlined into any file. */
 
 import { enclosing, type FileFacts, type FunctionDef, fullNameOf, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, children, containsKind, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { mapChildren } from '../../elixir/rewrite';
 import { withoutRecording } from '../../incremental/reads';
@@ -40,7 +41,7 @@ const clausesWithDefaults = onceFor((file: FileFacts) =>
 /** Returns the function as a wrapper if it has one small clause that runs an operation or ends in a call to another function. */
 export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | undefined => {
   const [only, other] = def.clauses;
-  if (!only || other || def.callback || !/^def(?:p|delegate)?$/.test(def.kind) || only.ids.end - only.ids.start > 2 * maxSize)
+  if (!only || other || def.callback || !isOneOf(def.kind, 'def', 'defp', 'defdelegate') || only.ids.end - only.ids.start > 2 * maxSize)
     return undefined;
   const { patterns, body: written } = only.clause;
   const last = statementsOf(written).at(-1);
@@ -124,7 +125,7 @@ export const callsOfWrapper = onceFor(({ body, parameters }: Wrapper): readonly 
 
 /** Whether only the expression's first child is certain to run. */
 const isBranching = (e: Expr): boolean =>
-  /^(?:if|case|with|try|receive)$/.test(e.kind) || (e.kind === 'binary' && /^(?:&&|\|\||and|or)$/.test(e.operator));
+  isOneOf(e.kind, 'if', 'case', 'with', 'try', 'receive') || (e.kind === 'binary' && /^(?:&&|\|\||and|or)$/.test(e.operator));
 
 /** Whether the wrapper's body is a single call whose arguments involve no computation. */
 export const onlyForwards = (wrapper: Wrapper | undefined): boolean =>

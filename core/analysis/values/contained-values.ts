@@ -1,6 +1,7 @@
 /** Finds the expressions that are stored inside a value, through constructors and variables. */
 
 import type { FileFacts } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { calledName, type Expr } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
 import { branchEndsOf, definitionOf } from './data-flow';
@@ -13,7 +14,7 @@ const constructorFunctions =
 const isContainerOrBranch = (e: Expr): boolean =>
   e.kind === 'call'
     ? constructorFunctions.test(calledName(e)) || hasAnyEffect(e, 'encodes')
-    : /^(?:tuple|list|pair|map|string)$/.test(e.kind) || !!branchEndsOf(e);
+    : isOneOf(e.kind, 'tuple', 'list', 'pair', 'map', 'string') || !!branchEndsOf(e);
 
 /** Stops at each expression that is not a container, and yields its definition, so that uses of one variable can be deduplicated. */
 const contentsFlow: Flow<Expr> = {

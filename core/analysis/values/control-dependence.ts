@@ -1,6 +1,7 @@
 /** Control dependence: the values and statements that decide whether an expression runs, within its function. */
 
 import { ancestorPairsOf, type FileFacts, type FunctionClause } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { atomOrTagOf, type Binary, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
 import { type Part, patternAround, withPath } from './flow/parts';
 
@@ -50,7 +51,7 @@ function testsOf(file: FileFacts, { def, clause: own }: FunctionClause): readonl
 /** Returns the literals and pins that a pattern tests for. A nested `nil`, as in `{_count, nil}`, only describes a shape and is skipped. */
 export const testedValuesIn = (pattern: Expr): readonly Expr[] => {
   if (pattern.kind === 'pair') return testedValuesIn(pattern.value);
-  if (/^(?:atom|integer|string|unary)$/.test(pattern.kind)) return [pattern];
+  if (isOneOf(pattern.kind, 'atom', 'integer', 'string', 'unary')) return [pattern];
   return children(pattern).flatMap((part) => (isAtom(part, 'nil') ? [] : testedValuesIn(part)));
 };
 

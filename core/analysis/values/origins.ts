@@ -4,6 +4,7 @@
  */
 
 import { type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, calledName, children, type Expr, type List } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { isMulti } from '../../libraries/ecto';
@@ -109,7 +110,7 @@ const originFlow: Flow<readonly Origin[]> = {
   through(file, e, path) {
     if (e.kind === 'call' && !calledFunction(file, e) && e.name !== 'then' && conversionFunctions.has(calledName(e)))
       return withPath([e.args[0]], path);
-    const operands = /^(?:string|charlist|unary)$/.test(e.kind) ? children(e) : [];
+    const operands = isOneOf(e.kind, 'string', 'charlist', 'unary') ? children(e) : [];
     return operands.length > 0 ? withPath(operands, path) : undefined;
   },
 };
@@ -123,7 +124,7 @@ function originAtTraceEnd(file: FileFacts, { kind, at }: TraceEnd): Origin {
     return narrowOrigin({ kind: 'parameter', clause: parameter.owner, index: parameter.index, path: [] }, at);
   if (kind === 'message') return narrowOrigin({ kind, path: [] }, at);
   if (kind === 'call' && at.e.kind === 'call') return narrowOrigin({ kind, at: at.e, path: [] }, at);
-  const isConstant = (kind === 'literal' && !/^(?:for|sigil|bitstring|call)$/.test(at.e.kind)) || at.e.kind === 'capture';
+  const isConstant = (kind === 'literal' && !isOneOf(at.e.kind, 'for', 'sigil', 'bitstring', 'call')) || at.e.kind === 'capture';
   return narrowOrigin(isConstant ? { kind: 'constant', at: at.e } : { kind: 'unknown' }, at);
 }
 

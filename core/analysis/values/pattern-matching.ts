@@ -1,6 +1,7 @@
 /** Whether a pattern or a clause matches a value of which only the shape is known. */
 
 import type { FunctionClause, FunctionDef } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Clause, type Expr, stringValue, tagOf, tupleItems, type Variable } from '../../elixir/ir';
 
 /** A value or a pattern as plain data: an atom without its colon, a tuple, or another term. Undefined may be anything. */
@@ -41,7 +42,7 @@ export function shapeOfPattern(e: Expr | undefined, resolve?: (attribute: Expr) 
     case 'binary':
       return e.operator === '<>' ? { kind: 'string' } : undefined;
     default:
-      return e && /^(?:charlist|integer|float|bitstring|alias)$/.test(e.kind) ? { kind: 'other' } : undefined;
+      return e && isOneOf(e.kind, 'charlist', 'integer', 'float', 'bitstring', 'alias') ? { kind: 'other' } : undefined;
   }
 }
 

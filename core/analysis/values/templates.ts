@@ -1,6 +1,7 @@
 /** Code as plain data, with slots for its variables: to compare it with code elsewhere, or to write it there. */
 
 import { type FileFacts, type FunctionClause, parentOf, textOf } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { applyEdits, contains, indentationAt, type Range, type TextEdit } from '../../text/positions';
 import { parameterOf } from './bindings';
@@ -35,7 +36,7 @@ function slotMarkerOf(file: FileFacts, variable: Expr): string {
   const parent = parentOf(file, variable);
   if (parent?.kind === 'unary' && parent.operator === '^') return '^';
   const isPiped = parent?.kind === 'call' && parent.piped && parent.args[0] === variable;
-  return isPiped || /^(?:binary|unary|field)$/.test(parent?.kind ?? '') ? '(' : '';
+  return isPiped || isOneOf(parent?.kind, 'binary', 'unary', 'field') ? '(' : '';
 }
 
 export const slot = (name: string | number): string => `\uFDE0${name}\uFDE1`;

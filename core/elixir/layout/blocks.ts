@@ -1,6 +1,7 @@
 /** Imitates how `mix format` treats multi-line code: `do` blocks, clause bodies on their own lines, and blank lines. */
 
 import { lineEnding } from '../../text/positions';
+import { isOneOf } from '../../text/one-of';
 import type { SyntaxNode } from '../node';
 import {
   breakAt,
@@ -101,7 +102,7 @@ export function breakFn(page: LayoutContext, fn: SyntaxNode, column: number): La
 }
 
 const holdsStatements = (page: LayoutContext, node: SyntaxNode): boolean =>
-  node === page.tree.root || /^(?:body|block|(?:do|else|after)_block)$/.test(node.kind);
+  node === page.tree.root || isOneOf(node.kind, 'body', 'block', 'do_block', 'else_block', 'after_block');
 
 /** Adds blank lines around a multi-line statement, except below an attribute or a comment. Collapses repeated blank lines. */
 function separateStatements(page: LayoutContext, node: SyntaxNode): LayoutStep | undefined {

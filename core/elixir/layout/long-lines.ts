@@ -1,6 +1,7 @@
 /** Breaks long lines as `mix format` does: at the outermost construct that allows a break. */
 
 import { overlaps, type Range } from '../../text/positions';
+import { isOneOf } from '../../text/one-of';
 import type { SyntaxNode } from '../node';
 import { breakFn } from './blocks';
 import {
@@ -44,7 +45,7 @@ const fitsUpTo = ({ page }: LongLine, offset: number): boolean => columnOf(page,
 
 /** Breaks the line at `node`, or else at one of its descendants. `nesting` is the column for the node's closing bracket. */
 function breakWithin(line: LongLine, node: SyntaxNode, nesting: number): LayoutStep | undefined {
-  if (/^(?:string|charlist|sigil|quoted_atom)$/.test(node.kind)) return undefined;
+  if (isOneOf(node.kind, 'string', 'charlist', 'sigil', 'quoted_atom')) return undefined;
   const own = breakNode(line, node, nesting);
   if (own) return own;
   // Start with the last child that begins within the width, since that is the one that overflows.

@@ -1,6 +1,7 @@
 /** The parsed text being formatted, with helpers for lines, columns and whitespace edits. */
 
 import { indentationAt, lineEnding, overlaps, type Range, type TextEdit } from '../../text/positions';
+import { isOneOf } from '../../text/one-of';
 import type { SyntaxNode, SyntaxTree } from '../node';
 
 export interface LayoutContext {
@@ -65,7 +66,7 @@ export function moveToNewLine(page: LayoutContext, range: Range, column: number)
 
 function isInsideString(page: LayoutContext, offset: number): boolean {
   return nodesAround(page.tree.root, offset).some(
-    (node) => /^(?:string|charlist|sigil|quoted_atom)$/.test(node.kind) && !isHeredoc(page, node),
+    (node) => isOneOf(node.kind, 'string', 'charlist', 'sigil', 'quoted_atom') && !isHeredoc(page, node),
   );
 }
 

@@ -1,6 +1,7 @@
 /** Helpers for edits that make a function retry after it has lost a race. */
 
 import { isPureCall } from '../../analysis/stores/backing';
+import { isOneOf } from '../../text/one-of';
 import { type Code, onceInCode } from '../../analysis/summaries/project-code';
 import { bindingAt } from '../../analysis/values/bindings';
 import { nameInPattern } from '../../analysis/values/pattern-matching';
@@ -24,7 +25,7 @@ export const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: stri
 /** Returns code that calls the function again with the same arguments, or undefined if one of them is unnamed or rebound. */
 export function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
   const args = own.clause.patterns.map((pattern) => {
-    if (/^(?:atom|integer|string)$/.test(pattern.kind)) return codeOf(file, pattern.range);
+    if (isOneOf(pattern.kind, 'atom', 'integer', 'string')) return codeOf(file, pattern.range);
     const name = nameInPattern(pattern);
     return name && !isBoundTwice(file, own, name) ? name : undefined;
   });

@@ -4,6 +4,7 @@
  */
 
 import { directoryOf } from '../../text/paths';
+import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
 import { contains } from '../../text/positions';
 import { isDevOrSamplePath } from '../manifests';
@@ -146,7 +147,7 @@ function launchOf(
   const executed = container?.command || own ? [entrypoint, container?.command].flatMap((each) => each ?? []) : plain ? [plain] : ofImage;
   const called = new Set(commands.flatMap(({ words }) => words.join(' ').split(/[\s/]/)));
   const wrappers = files.filter(
-    ({ path, kind }) => /^(?:script|shell)$/.test(kind) && called.has(path.slice(path.lastIndexOf('/') + 1).replace(/\.eex$/, '')),
+    ({ path, kind }) => isOneOf(kind, 'script', 'shell') && called.has(path.slice(path.lastIndexOf('/') + 1).replace(/\.eex$/, '')),
   );
   const mixStart = isMixForProduction() ? unnamedMixStart(executed, wrappers) : undefined;
   const readsTemplates = isCopied && !mixStart;

@@ -1,6 +1,7 @@
 /** Checks that a node's name is valid and matches the name that discovery connects to. */
 
 import { textOf, variableReadBy } from '../../analysis/values/evaluation/value';
+import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
 import { settingOf } from '../config';
 import { isDevOrSamplePath } from '../manifests';
@@ -276,7 +277,7 @@ function wrongHost(subject: CheckContext, name: Name, dialer: DiscoveryDialer): 
   const differs = (host: SymbolicText): boolean => {
     const kind = hostKindOf(host);
     if (wanted === 'fqdn') return kind !== 'fqdn' && kind !== 'unknown';
-    return /^(?:fqdn|hostname|loopback)$/.test(kind) || (host.length === 1 && unknownPartsIn(host)[0]?.isName === true);
+    return isOneOf(kind, 'fqdn', 'hostname', 'loopback') || (host.length === 1 && unknownPartsIn(host)[0]?.isName === true);
   };
   if (!differs(name.host) || (!hasSeveralReplicas(node) && peers.some((peer) => !peer.name.value || !differs(peer.name.value.host))))
     return undefined;

@@ -1,5 +1,6 @@
 /** Finds the containers that run the project, in the deployment files of all supported platforms. */
 import { groupBy } from '../../elixir/facts';
+import { isOneOf } from '../../text/one-of';
 import { directoryOf } from '../../text/paths';
 import { isDevOrSamplePath } from '../manifests';
 import type { TextFile } from '../text-files';
@@ -45,7 +46,7 @@ export function containersIn(
   folder: string,
   isSkipped = isDevOrSamplePath,
 ): readonly OwnContainer[] {
-  const all = filesOf(texts.filter(({ kind }) => /^(?:yaml|template|ecs|env|image)$/.test(kind)));
+  const all = filesOf(texts.filter(({ kind }) => isOneOf(kind, 'yaml', 'template', 'ecs', 'env', 'image')));
   const charts = chartsIn(all);
   const loose = texts.filter(({ path, kind }) => kind === 'yaml' && !charts.some((chart) => path.startsWith(`${chart}templates/`)));
   const { bundles, used } = kustomizeBundles(all);

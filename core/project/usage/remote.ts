@@ -1,6 +1,7 @@
 /** Helpers for remote calls: their timeouts, their target, and the kind of code that makes them. */
 
 import { bindingOf } from '../../analysis/values/bindings';
+import { isOneOf } from '../../text/one-of';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../../elixir/facts';
@@ -20,7 +21,7 @@ export function callsWithoutTimeout(file: FileFacts): readonly Call[] {
     if (!known.optionalNodes) return true;
     // `multicall(module, function, arguments, timeout)` has four arguments too.
     const [, second, third, fourth] = call.args;
-    return fourth ? fourth.kind === 'list' || third?.kind === 'atom' : /^(?:atom|alias|variable|attribute|field)$/.test(second?.kind ?? '');
+    return fourth ? fourth.kind === 'list' || third?.kind === 'atom' : isOneOf(second?.kind, 'atom', 'alias', 'variable', 'attribute', 'field');
   });
 }
 

@@ -1,6 +1,7 @@
 /** The "Failure modes" answer: the effects of node loss, partitions, packet loss and clock jumps. */
 
 import { nodeDownSeconds } from '../../libraries/erlang';
+import { isOneOf } from '../../text/one-of';
 import { countWithNoun } from '../../text/words';
 import type { ReviewedCluster, ReviewFacts, ReviewFinding } from '../facts';
 import { type Answer, formatFindingCounts, headingsOf, type Point, placeOf, pointOf } from '../points';
@@ -11,7 +12,7 @@ export function failureModes(facts: ReviewFacts, findings: readonly ReviewFindin
   const { cluster, parts } = facts;
   const { size } = cluster;
   const voting = parts.filter((part) => part.consistency === 'majority');
-  const hasQuorum = voting.length > 0 || parts.some(({ kind }) => /^(?:decision|own-consensus|guarded-election|horde-quorum)$/.test(kind));
+  const hasQuorum = voting.length > 0 || parts.some(({ kind }) => isOneOf(kind, 'decision', 'own-consensus', 'guarded-election', 'horde-quorum'));
   const clocks = findings.filter(({ rule, isOnlyLogged }) => rule.startsWith('clock-wall-') && !isOnlyLogged);
   const split =
     size && size.nodes > 1 && `${size.split.join(' and ')} leaves ${size.decides ? 'a majority on one side' : 'no side with a majority'}`;

@@ -1,6 +1,7 @@
 /** Finds code that picks a leader or an owner from the currently visible nodes. */
 
 import { isQuorumName, quorumComparisonsIn } from '../../analysis/nodes/quorum';
+import { isOneOf } from '../../text/one-of';
 import type { Code } from '../../analysis/summaries/project-code';
 import { definitionOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
@@ -117,7 +118,7 @@ function hashesNoKey(file: FileFacts, hash: Expr): boolean {
   const isFixed = (e: Expr): boolean => {
     if (e.kind === 'tuple' || (e.kind === 'list' && !e.tail)) return e.items.every(isFixed);
     const value = definitionOf(file, e);
-    return ranked.includes(textOf(file, e.range)) || /^(?:atom|alias|integer)$/.test(value.kind) || stringValue(value) !== undefined;
+    return ranked.includes(textOf(file, e.range)) || isOneOf(value.kind, 'atom', 'alias', 'integer') || stringValue(value) !== undefined;
   };
   // The second argument of `phash2` is the range.
   return (hash.name.startsWith('phash') ? hash.args.slice(0, 1) : hash.args).every(isFixed);

@@ -4,6 +4,7 @@
  */
 
 import { lockOf } from '../../analysis/stores/lock-operations';
+import { isOneOf } from '../../text/one-of';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { isLogged } from '../../analysis/values/logging';
 import { wordsIn } from '../../analysis/values/name-words';
@@ -26,7 +27,7 @@ export function namesAround(file: FileFacts, e: Expr): readonly string[] {
 }
 
 function kindOfText(file: FileFacts, e: Expr): ExternalLock | undefined {
-  const text = /^(?:string|charlist|sigil)$/.test(e.kind) && !isLogged(file, e) ? textOf(file, e.range) : '';
+  const text = isOneOf(e.kind, 'string', 'charlist', 'sigil') && !isLogged(file, e) ? textOf(file, e.range) : '';
   if (setsAfterCheck(text) && (comparesHolder(text) || namesAround(file, e).some((word) => lockWordPattern.test(word)))) return 'redisLock';
   const table = /\b(?:UPDATE|INSERT INTO)\s{1,20}"?([\w.]{1,80})/i.exec(text)?.[1];
   if (table === undefined) return undefined;

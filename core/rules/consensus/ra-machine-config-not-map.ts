@@ -1,4 +1,5 @@
 import { definitionOf } from '../../analysis/values/data-flow';
+import { isOneOf } from '../../text/one-of';
 import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
 import { machineConfigsIn } from './analysis/ra';
@@ -17,7 +18,7 @@ export default {
     if (coverageOf(project, 'ra') === 'incompatible') return;
     for (const config of machineConfigsIn(file)) {
       const value = definitionOf(file, config);
-      if (!/^(?:list|atom|integer|float|string|charlist|tuple)$/.test(value.kind)) continue;
+      if (!isOneOf(value.kind, 'list', 'atom', 'integer', 'float', 'string', 'charlist', 'tuple')) continue;
       yield {
         range: value.range,
         message: '`:ra` machine configuration is not a map: the server fails to start, and the cluster is not formed. Pass a map.',

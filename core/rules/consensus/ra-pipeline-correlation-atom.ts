@@ -1,4 +1,5 @@
 import { patternIds } from '../../analysis/summaries/field-writes';
+import { isOneOf } from '../../text/one-of';
 import { bindingOf, boundTo, usesOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
@@ -34,7 +35,7 @@ export default {
 
 function isInvalidCorrelationId(value: Expr): boolean {
   if (value.kind === 'atom') return value.value !== 'no_correlation';
-  return /^(?:alias|string|charlist|tuple|list|map|float)$/.test(value.kind);
+  return isOneOf(value.kind, 'alias', 'string', 'charlist', 'tuple', 'list', 'map', 'float');
 }
 
 function* suggestionsFor(file: FileFacts, call: Call, correlation: Expr): Iterable<Suggestion> {

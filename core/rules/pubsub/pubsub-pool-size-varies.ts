@@ -1,4 +1,5 @@
 import { defineFlow } from '../../analysis/solver/flow';
+import { isOneOf } from '../../text/one-of';
 import { boundTo } from '../../analysis/values/bindings';
 import { constantOf, evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { settingReaders } from '../../analysis/values/known-functions';
@@ -86,7 +87,7 @@ function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | unde
     // Computed options are a single config entry that overrides earlier ones, so trace the key inside that value.
     const whole = project && settingOf(project.config, found.app, found.keys.slice(0, 1));
     const inside = found.keys.slice(1).map((key) => `.${key}` as const);
-    if (whole && !/^(?:list|map)$/.test(whole.value.kind)) return poolSizeFlow.at(project.code, whole.path, whole.value.id, inside);
+    if (whole && !isOneOf(whole.value.kind, 'list', 'map')) return poolSizeFlow.at(project.code, whole.path, whole.value.id, inside);
     const setting = project && settingOf(project.config, found.app, found.keys);
     if (setting) return poolSizeFlow.at(project.code, setting.path, setting.value.id);
     const fallback = expr && optionDefault(expr);

@@ -1,4 +1,5 @@
 import { namedValuesIn } from '../../analysis/nodes/quorum';
+import { isOneOf } from '../../text/one-of';
 import { runsOnMessage } from '../../analysis/nodes/visible-nodes';
 import { inlinedCopiesOf } from '../../analysis/solver/inline';
 import { codeAround } from '../../analysis/summaries/project-code';
@@ -101,13 +102,13 @@ const positionalLeaderWrites = (file: FileFacts): readonly Write[] =>
     .filter((module) => isProcess(module) && exprsIn(file, module).some((e) => e.kind === 'variable' && isLeaderName(e.name)))
     .flatMap((module) =>
       writesIn(module, file).filter(
-        ({ place }) => /^(?:whole|item)$/.test(place.kind) && stateVariableNamesOf(module, place).some(isLeaderName),
+        ({ place }) => isOneOf(place.kind, 'whole', 'item') && stateVariableNamesOf(module, place).some(isLeaderName),
       ),
     );
 
 /** Returns the node pick that `e` compares with `node()` or `self()`. */
 function comparedPick({ file, code }: GuardScope, e: Binary): NodePick | undefined {
-  if (!/^[!=]==?$/.test(e.operator) || [e.left, e.right].some(({ kind }) => /^(?:atom|integer|string|list)$/.test(kind))) return undefined;
+  if (!/^[!=]==?$/.test(e.operator) || [e.left, e.right].some(({ kind }) => isOneOf(kind, 'atom', 'integer', 'string', 'list'))) return undefined;
   for (const [one, other] of bothOrders(e)) {
     if (testsProcessLocation(file, other)) continue;
     if (isThisNode(file, one) || comesOnlyFrom(file, one, 'self')) return pickOf(file, other, code);

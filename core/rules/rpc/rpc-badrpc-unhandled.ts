@@ -1,4 +1,5 @@
 import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
+import { isOneOf } from '../../text/one-of';
 import { badrpcResult, type Outcome, outcomesAcrossFiles, outcomesOf } from '../../analysis/solver/outcomes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { usesOfPattern } from '../../analysis/values/bindings';
@@ -86,7 +87,7 @@ const truthinessFinding = (file: FileFacts, call: Call): Finding => ({
 });
 
 const hasOperands = (by: Expr): boolean =>
-  by.kind === 'binary' ? /^(?:[-+*/<>]|<=|>=|\+\+|--|<>)$/.test(by.operator) : /^(?:field|access|for|arrow)$/.test(by.kind);
+  by.kind === 'binary' ? /^(?:[-+*/<>]|<=|>=|\+\+|--|<>)$/.test(by.operator) : isOneOf(by.kind, 'field', 'access', 'for', 'arrow');
 
 /** Whether `by` raises on a tuple operand. Comparisons never raise, and functions such as `put` accept any value. */
 const raisesOnTuple = (by: Expr): boolean =>

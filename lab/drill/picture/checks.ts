@@ -1,6 +1,7 @@
 /** Builds the tracks for cluster-wide checks: membership views, the observed value, `always` invariants and hanging calls. */
 
 import { countWithNoun, truncateLine } from '../../../core/text/words';
+import { isOneOf } from '../../../core/text/one-of';
 import { consoleLabel, type DrillHistory, type Label, type Look, type Observation, type Timeline } from '../../history/drill';
 import { type Baseline, viewKey } from '../../oracles/drill/baseline';
 import { mustSurvive } from '../../oracles/drill/observed';
@@ -115,7 +116,7 @@ function observationReadings(
     });
     return {
       title,
-      isAbout: ({ kind }) => ['state-lost', 'state-differs', 'state-unreadable'].includes(kind),
+      isAbout: ({ kind }) => isOneOf(kind, 'state-lost', 'state-differs', 'state-unreadable'),
       summary,
       byNode: summary === agreementValue ? new Map() : byNode,
     };

@@ -1,5 +1,6 @@
 /** Builds fallback tracks from oracle results for problems that no other track shows, so that every headline is visible in the picture. */
 import type { SpanKind, TimeRange } from '../../../core/picture/types';
+import { isOneOf } from '../../../core/text/one-of';
 import { countWithNoun, truncateLine } from '../../../core/text/words';
 import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/drill';
 import { causesOf } from '../../oracles/drill/causes';
@@ -85,7 +86,7 @@ export function fallbackTracksOf(
 
 /** Whether the problem is a failed boot, exit or stop, which the node's state row already shows. */
 function isNodeLifecycleProblem({ kind }: Problem): boolean {
-  return ['application-exits', 'boot-fails', 'boot-hangs', 'stop-hangs'].includes(kind);
+  return isOneOf(kind, 'application-exits', 'boot-fails', 'boot-hangs', 'stop-hangs');
 }
 
 function isShown(sighting: DetectedProblem, tracks: readonly Track[], window: TimeRange): boolean {

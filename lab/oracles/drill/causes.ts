@@ -1,5 +1,6 @@
 /** One cause gives one finding: problems of one kind and place are grouped, and consequences are folded into their cause. */
 import type { DetectedProblem } from './index';
+import { isOneOf } from '../../../core/text/one-of';
 import { cascadeMs } from './lifecycle';
 import type { ProblemKind } from './problem';
 
@@ -80,10 +81,10 @@ function explains(cause: DetectedProblem, effect: DetectedProblem): boolean {
   // A state reset belongs to one known process, whereas `observe` may read the state of any.
   const isState = problem.kind === 'state-reset' ? sameProcess : problem.kind.startsWith('state-') || problem.kind === 'dead-node';
   // Always report data loss and broken invariants separately: the user asked for these checks.
-  if (['write-lost', 'write-duplicated', 'overlap', 'always-false', 'assertion-fails'].includes(problem.kind)) return false;
+  if (isOneOf(problem.kind, 'write-lost', 'write-duplicated', 'overlap', 'always-false', 'assertion-fails')) return false;
   if (problem.kind === 'no-longer-works') return kind === problem.kind || kindsThatBreakCalls.includes(kind);
   if (problem.kind.startsWith('calls-')) return kindsThatBreakCalls.includes(kind);
-  if (problem.kind === 'true-twice' && ['mnesia-split', 'overlap', 'two-holders', 'twin', 'runs-twice', 'true-twice'].includes(kind))
+  if (problem.kind === 'true-twice' && isOneOf(kind, 'mnesia-split', 'overlap', 'two-holders', 'twin', 'runs-twice', 'true-twice'))
     return true;
   switch (kind) {
     case 'application-exits':

@@ -1,5 +1,6 @@
 /** Finds version clashes: problems of a mixed-version deploy that neither version has on its own. */
 import { truncateLine } from '../../../core/text/words';
+import { isOneOf } from '../../../core/text/one-of';
 import type { DrillEvent, DrillHistory, DrillOutline, EventOf, Label, Timeline } from '../../history/drill';
 import type { Place } from '../../history/place';
 import type { Version } from '../../history/versions';
@@ -147,7 +148,7 @@ function controlHasFeature(
     const tries = alone.events.flatMap((event) => (event.type === 'spread' && signature === spreadKey(drill, event) ? [event] : []));
     return tries.filter(({ unseen }) => unseen.length === 0).length > 0.75 * tries.length;
   }
-  if (!['no-holder', 'no-leader', 'runs-nowhere', 'name-unknown', 'views-differ'].includes(kind)) return true;
+  if (!isOneOf(kind, 'no-holder', 'no-leader', 'runs-nowhere', 'name-unknown', 'views-differ')) return true;
   // The process or group must exist in this version: the deploy may have added or removed it.
   const looks = alone.events.flatMap((event) => (event.type === 'look' ? Object.values(event.changed) : []));
   return looks.some(

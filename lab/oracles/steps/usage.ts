@@ -1,5 +1,6 @@
 /** Infers from the single-node test run how each store is used, and thus which writes are intentionally node-local. */
 import type { Step, Store, StoreAccess, TestRun } from '../../history/steps';
+import { isOneOf } from '../../../core/text/one-of';
 
 /** A store access, with its step and that step's index. */
 export interface Access extends StoreAccess {
@@ -18,7 +19,7 @@ export const siteOf = ({ store, place }: StoreAccess): string => `${store} ${pla
 /** Whether the step requests a metrics or health endpoint, which scrapers and load balancers query per node. */
 export const isPerNodeEndpoint = ({ text }: Step): boolean => /^GET \S*\/(?:metrics|healthz?|livez|readyz)$/.test(text);
 
-const mayOnlyRead = (step: Step): boolean => isGet(step) || ['call', 'look', 'mount'].includes(step.kind);
+const mayOnlyRead = (step: Step): boolean => isGet(step) || isOneOf(step.kind, 'call', 'look', 'mount');
 
 /** Whether the test directly calls the module that accesses the store. */
 const isDirectStoreCall = ({ step, place }: Access): boolean => step.kind === 'call' && step.file === place?.path;
@@ -55,7 +56,7 @@ export class StoreUsage {
    * fill.
    */
   #holdsData({ store }: Pick<Access, 'store'>): boolean {
-    return !['process', 'registry', 'cluster'].includes(this.stores.get(store)?.kind ?? '');
+    return !isOneOf(this.stores.get(store)?.kind, 'process', 'registry', 'cluster');
   }
 
   accessesIn({ steps }: Pick<TestRun, 'steps'>): readonly Access[] {

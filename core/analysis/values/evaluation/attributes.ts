@@ -1,6 +1,7 @@
 /** Resolves a read of a module attribute to its value. */
 
 import { type FileFacts, lowerBoundIndex, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import { isOneOf } from '../../../text/one-of';
 import type { Attribute, Expr } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 
@@ -14,7 +15,7 @@ export function attributeValueOf(file: FileFacts, e: Attribute): Expr | undefine
   while (index >= 0 && (writes[index] as Expr).range.end >= e.range.end) index--;
   const last = writes[index];
   const around = last && index > 0 ? module.body[lowerBoundIndex(module.body, last.range.start, ({ range }) => range.end)] : undefined;
-  const isChosen = last && around && /^(?:if|case|cond)$/.test(around.kind) && contains(around.range, last.range);
+  const isChosen = last && around && isOneOf(around.kind, 'if', 'case', 'cond') && contains(around.range, last.range);
   return isChosen && !contains(around.range, e.range) ? undefined : last;
 }
 

@@ -1,6 +1,7 @@
 /** Access paths, which address a value inside another one. A map is modelled as a collection of `{key, value}` tuples, as in `Enum`. */
 
 import { type FileFacts, parentOf } from '../../../elixir/facts';
+import { isOneOf } from '../../../text/one-of';
 import { type Call, type Expr, stringValue, tagOf } from '../../../elixir/ir';
 
 /**
@@ -77,7 +78,7 @@ export function childPathIn(parent: Expr, child: Expr): Selectors | undefined {
 /** Returns the whole pattern that binds a variable, and the variable's path inside it. */
 export function patternAround(file: FileFacts, variable: Expr): Part {
   let [pattern, path]: Part = [variable, []];
-  for (let parent = parentOf(file, pattern); parent && !/^(?:clause|arrow)$/.test(parent.kind); parent = parentOf(file, pattern)) {
+  for (let parent = parentOf(file, pattern); parent && !isOneOf(parent.kind, 'clause', 'arrow'); parent = parentOf(file, pattern)) {
     if (parent.kind === 'match' && !isInPattern(file, parent)) break;
     const isNamed = pattern.kind === 'pair' && pathForKey(pattern.key) !== mapValuesPath;
     if (pattern.kind === 'pair' && isNamed) path = [...pathForKey(pattern.key), ...path.slice(1)];
@@ -91,7 +92,7 @@ function isInPattern(file: FileFacts, e: Expr): boolean {
   const parent = parentOf(file, e);
   if (parent?.kind === 'clause') return parent.patterns.includes(e) && parentOf(file, parent)?.kind !== 'cond';
   if ((parent?.kind === 'match' || parent?.kind === 'arrow') && parent.pattern === e) return true;
-  return parent !== undefined && /^(?:tuple|list|map|pair|match)$/.test(parent.kind) && isInPattern(file, parent);
+  return parent !== undefined && isOneOf(parent.kind, 'tuple', 'list', 'map', 'pair', 'match') && isInPattern(file, parent);
 }
 
 /** Returns the root collection and the access path of `put_in(a.b[c], …)` or `put_in(a, [:b, c], …)`. */

@@ -1,6 +1,7 @@
 /** Models the places through which values flow other than calls: process state, Agents, ETS tables, messages, replies and child options. */
 
 import { addToGroup, callsTo, type FileFacts, findModule, groupBy, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
+import { isOneOf } from '../../../text/one-of';
 import { atomOrTagOf, type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
 import { definitionOf } from '../data-flow';
 import { returnedBy } from './containers';
@@ -95,7 +96,7 @@ export function storedBy(file: FileFacts, call: Call): readonly Write[] {
   switch (calledName(call)) {
     case ':ets.insert':
     case ':ets.insert_new':
-      return all(tableOf(file, first), [second], second && /^(?:list|for)$/.test(definitionOf(file, second).kind) ? [] : ['item']);
+      return all(tableOf(file, first), [second], second && isOneOf(definitionOf(file, second).kind, 'list', 'for') ? [] : ['item']);
     case 'Process.put':
     case ':persistent_term.put':
       return all(termOf(file, call, first), [second]);

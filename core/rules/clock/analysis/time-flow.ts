@@ -4,6 +4,7 @@
  */
 
 import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
+import { isOneOf } from '../../../text/one-of';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { type Flow, parameterAt, type TraceEnd, traceBack } from '../../../analysis/values/flow/backward';
@@ -183,7 +184,7 @@ class TimeFlow implements Flow<never> {
       if (path.length > 0) return withPath(returnedCollections(def.module, file), path);
       if (!def.clauses.some(({ defaults }) => defaults.has(parameterAt(file, e)?.index ?? -1))) this.trace.publicFunctions.add(def);
     }
-    if (isSupplied || port?.[0].kind === 'init' || (kind === 'literal' && !/^(?:float|alias|fn|sigil|bitstring)$/.test(e.kind))) return [];
+    if (isSupplied || port?.[0].kind === 'init' || (kind === 'literal' && !isOneOf(e.kind, 'float', 'alias', 'fn', 'sigil', 'bitstring'))) return [];
     const isOwn = e.kind === 'call' && ((isStandardLibraryCall(e) && e.name !== 'apply') || clockOf(e));
     this.end(kind === 'message' || (kind === 'call' && !isOwn) ? 'isExternal' : 'isUnknown');
     return [];

@@ -1,6 +1,7 @@
 /** Rewrites readings, date arithmetic and comparisons of the wall clock as integer arithmetic on monotonic time. */
 
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
+import { isOneOf } from '../../../text/one-of';
 import { originsOf } from '../../../analysis/values/origins';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
@@ -214,7 +215,7 @@ export function parenthesiseIfNeeded(file: FileFacts, e: Expr, text: string): st
   const tight =
     parent?.kind === 'binary'
       ? !/^(?:[<>]=?|[=!]==?|=~|and|or|&&|\|\||in|not in)$/.test(parent.operator)
-      : /^(?:unary|field|access)$/.test(parent?.kind ?? '');
+      : isOneOf(parent?.kind, 'unary', 'field', 'access');
   const piped = parent?.kind === 'call' && parent.piped && parent.args[0] === e;
   return tight || piped ? `(${text})` : text;
 }

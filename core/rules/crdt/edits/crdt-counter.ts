@@ -1,6 +1,7 @@
 /** Turns a counter under one key of a delta CRDT into one key per replica. */
 
 import { isOnlyUse } from '../../../analysis/values/bindings';
+import { isOneOf } from '../../../text/one-of';
 import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
@@ -40,7 +41,7 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
       .map((arg) => codeOf(file, arg.range))
       .join(', ');
   const amount = codeOf(file, value.right.range);
-  const signed = value.operator === '+' ? amount : /^(?:binary|unary)$/.test(value.right.kind) ? `-(${amount})` : `-${amount}`;
+  const signed = value.operator === '+' ? amount : isOneOf(value.right.kind, 'binary', 'unary') ? `-(${amount})` : `-${amount}`;
   const edits = [
     replaceCode(file, write.range, `${add}(${argumentsOf(write)}, ${signed})`),
     ...others.map((call) => replace(withDefault(file, call).range, `${sum}(${argumentsOf(call)})`)),

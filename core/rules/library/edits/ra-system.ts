@@ -1,6 +1,7 @@
 /** Suggestions for a `:ra` call that lacks the system argument. */
 
 import { visibleListBehind } from '../../../analysis/nodes/visible-nodes';
+import { isOneOf } from '../../../text/one-of';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
@@ -13,7 +14,7 @@ export function* systemArgumentSuggestions(file: FileFacts, call: Call, timed: b
   const args = call.args.slice(0, timed ? 3 : undefined).map((arg) => codeOf(file, arg.range));
   const callWith = (all: readonly string[]) => [replaceCode(file, call.range, `${textOf(file, call.callee)}(:default, ${all.join(', ')})`)];
   const [name, , members] = call.args;
-  const isNamed = call.name.endsWith('cluster') && /^(?:atom|alias|attribute|variable)$/.test(name?.kind ?? '');
+  const isNamed = call.name.endsWith('cluster') && isOneOf(name?.kind, 'atom', 'alias', 'attribute', 'variable');
   if (isNamed && members && areNodeNames(file, members)) {
     const ids = args.map((arg, index) => (index === 2 ? `Enum.map(${arg}, &{${args[0]}, &1})` : arg));
     yield { class: 'fix', title: 'Pass the default system and {name, node} server ids', edits: callWith(ids) };

@@ -1,6 +1,7 @@
 /** Puts the read and the write of a row into one transaction, with a write lock. */
 
 import { findInExpr } from '../../../analysis/calls/call-graph';
+import { isOneOf } from '../../../text/one-of';
 import { isPureCall, lastingEffectSearch } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedOutside, usesVariableBoundIn } from '../../../analysis/values/bindings';
@@ -69,7 +70,7 @@ function helperEdits(file: FileFacts, { read, write }: RowUpdate, operation: Cal
       ),
     ];
   }
-  return [replace(site.range, /^(?:binary|unary|field)$/.test(parent?.kind ?? '') ? asOperand(inlined) : inlined)];
+  return [replace(site.range, isOneOf(parent?.kind, 'binary', 'unary', 'field') ? asOperand(inlined) : inlined)];
 }
 
 function transactionEdits(

@@ -1,6 +1,7 @@
 /** Finds guards whose result controls a piece of code, in the same function or through calls into any module. */
 
 import { everyCallPath, sameFileCallers } from '../../../analysis/solver/call-paths';
+import { isOneOf } from '../../../text/one-of';
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
@@ -143,7 +144,7 @@ const hasCalls = (e: Expr): boolean => containsKind(e, 'call', 'apply');
 /** Returns the operands that a value is computed from. Collection parts and local calls are left to the flow solver. */
 function operandsOf(file: FileFacts, e: Expr, isWhole: boolean): readonly Part[] {
   const isComputed =
-    e.kind === 'call' ? !calledFunction(file, e) && (isWhole || !utilityModules.has(e.module ?? '')) : /^(?:bi|u)nary$/.test(e.kind);
+    e.kind === 'call' ? !calledFunction(file, e) && (isWhole || !utilityModules.has(e.module ?? '')) : isOneOf(e.kind, 'binary', 'unary');
   return isComputed
     ? children(e).flatMap((operand) => withPath(operand.kind === 'fn' ? operand.clauses.map(({ body }) => body) : [operand], [everything]))
     : [];

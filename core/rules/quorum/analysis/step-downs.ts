@@ -1,6 +1,7 @@
 /** Finds quorum checks that guard becoming the leader but are never repeated while the node leads. */
 
 import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
+import { isOneOf } from '../../../text/one-of';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { someCallPath } from '../../../analysis/solver/call-paths';
 import { usesOfPattern } from '../../../analysis/values/bindings';
@@ -119,7 +120,7 @@ function claimsGuardedBy(
   // A branch with side effects does more than compute the decision, so it may be a step-down.
   if (run && [...run].some((part) => part.kind === 'map' || part.kind === 'tuple' || (part.kind === 'call' && !isPure(file, part))))
     return [undefined];
-  return /^(?:binary|unary|if|case|cond|clause)$/.test(parent.kind) ? from(parent) : [undefined];
+  return isOneOf(parent.kind, 'binary', 'unary', 'if', 'case', 'cond', 'clause') ? from(parent) : [undefined];
 }
 
 const isPure = (file: FileFacts, e: Extract<Expr, { kind: 'call' }>): boolean =>
@@ -162,7 +163,7 @@ function endsLeadership(file: FileFacts, module: ModuleDef, run: ReadonlySet<Exp
       ({ at, place, value }) =>
         places.has(place.id) &&
         (place.kind === 'whole'
-          ? isOther(value) && !/^(?:variable|map)$/.test(value.kind) && fieldsSetBy(file, value).length === 0
+          ? isOther(value) && !isOneOf(value.kind, 'variable', 'map') && fieldsSetBy(file, value).length === 0
           : isOther(at) || (isOther(value) && value.kind === 'atom')),
     ) || [...run].some((e) => isOther(e) && (stopsProcess(e) || isUnknown(e)))
   );

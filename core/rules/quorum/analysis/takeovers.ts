@@ -1,6 +1,7 @@
 /** Takeovers: claims to lead that are made because the leader is silent, or because no better node is visible. */
 
 import { callPathsTo } from '../../../analysis/solver/call-paths';
+import { isOneOf } from '../../../text/one-of';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathOf } from '../../../analysis/values/bindings';
 import { premisesOf } from '../../../analysis/values/control-dependence';
@@ -247,7 +248,7 @@ const isLeaderOrNodeMembershipTest = (file: FileFacts, node: Expr, list: Expr): 
 /** Whether the comparison tests the age of the last heartbeat, or the number of missed ones. */
 function measuresSilence(file: FileFacts, comparison: Expr): boolean {
   const names = dependenciesInFileOf(file, comparison).flatMap((e) =>
-    /^(?:variable|field|attribute)$/.test(e.kind) && 'name' in e ? e.name : [],
+    isOneOf(e.kind, 'variable', 'field', 'attribute') && 'name' in e ? e.name : [],
   );
   // Include pattern keys: in `%{missed: n}`, only the key has a meaningful name.
   const keys = [...descendants(comparison)].flatMap((e) => {

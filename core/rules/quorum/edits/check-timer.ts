@@ -1,6 +1,7 @@
 /** Edits that add a periodic leadership check to a `GenServer`, and handle its other timers that still fire after a role change. */
 
 import { bodiesOf, exprsRunBy } from '../../../analysis/values/data-flow';
+import { isOneOf } from '../../../text/one-of';
 import { timerFunctions } from '../../../analysis/values/known-functions';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import {
@@ -61,7 +62,7 @@ export function atomsSentIn(file: FileFacts, module: ModuleDef): readonly { read
   });
 }
 
-const isBranching = ({ kind }: Expr): boolean => /^(?:if|case|cond)$/.test(kind);
+const isBranching = ({ kind }: Expr): boolean => isOneOf(kind, 'if', 'case', 'cond');
 
 /** The message of the `handle_info/2` around `e`, if a timer of the module sends it. */
 export function timerMessageOf(file: FileFacts, e: Expr): string | undefined {
@@ -110,7 +111,7 @@ export function leftoverTimerEdits(
     e === value ||
     (place.kind === 'field'
       ? e.kind === 'field' && e.name === place.key
-      : textOf(file, e.range) === slot.leading && /^(?:binary|clause)$/.test(parentOf(file, e)?.kind ?? '')) ||
+      : textOf(file, e.range) === slot.leading && isOneOf(parentOf(file, e)?.kind, 'binary', 'clause')) ||
     (e.kind === 'case' && e.subject.kind === 'variable');
   const edits = [...new Set(sends.map(({ message }) => message))].flatMap((message): readonly (TextEdit | undefined)[] => {
     const [handler, ...others] = handlersOf(module, message);

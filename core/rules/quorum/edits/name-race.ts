@@ -1,6 +1,7 @@
 /** The suggestion for leadership that goes to whoever registers a `:global` name first. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
+import { isOneOf } from '../../../text/one-of';
 import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf, textOf } from '../../../elixir/facts';
 import { bothOrders, calledName, type Expr, isAtom, tagOf } from '../../../elixir/ir';
@@ -56,7 +57,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   const quorum = quorumCheck(file, first, size);
   const gated = (test: Expr) => {
     const code = `${codeOf(file, test.range)} && ${quorum.call()}`;
-    return replaceCode(file, test.range, /^(?:unary|binary)$/.test(parentOf(file, test)?.kind ?? '') ? `(${code})` : code);
+    return replaceCode(file, test.range, isOneOf(parentOf(file, test)?.kind, 'unary', 'binary') ? `(${code})` : code);
   };
   const edits = reads.map(({ read, slot }) => {
     const parent = parentOf(file, read);

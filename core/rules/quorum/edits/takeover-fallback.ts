@@ -1,6 +1,7 @@
 /** Generates the `else` branch for a refused takeover: the same kind of result, with the state unchanged and the timer restarted. */
 
 import { bindingOf, bindingsUsedIn } from '../../../analysis/values/bindings';
+import { isOneOf } from '../../../text/one-of';
 import { definitionsOf, exprsRunBy, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
@@ -71,7 +72,7 @@ export function fallbackOf(
     other.kind === 'atom'
       ? /^(?:ok|noop|follower|standby|false)$/.test(other.value)
       : isSelf(file, outcome) &&
-        /^(?:variable|field)$/.test(other.kind) &&
+        isOneOf(other.kind, 'variable', 'field') &&
         bindingsUsedIn(file, other).every(({ at }) => precedes(file, at, last));
   const idle = branch && resultsOf(branch).find((other) => other !== result && isIdle(other));
   if (idle) return lines(before, textOf(file, idle.range));

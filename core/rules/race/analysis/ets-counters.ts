@@ -1,6 +1,7 @@
 /** Classifies the value that an ETS update changes: a counter, a rate or a collection. */
 
 import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
+import { isOneOf } from '../../../text/one-of';
 import { definitionOf, dependenciesOf, dependsOn } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, type FileFacts, onceFor } from '../../../elixir/facts';
@@ -26,7 +27,7 @@ function onlyAdds(file: FileFacts, { read, write }: LostUpdate): boolean {
 }
 
 function isComparedBeforeWrite(file: FileFacts, { read, write }: LostUpdate): boolean {
-  const outermost = [...ancestorsOf(file, write.call)].filter(({ kind }) => /^(?:if|case|cond|with)$/.test(kind)).at(-1);
+  const outermost = [...ancestorsOf(file, write.call)].filter(({ kind }) => isOneOf(kind, 'if', 'case', 'cond', 'with')).at(-1);
   const compares = (e: Expr) => e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && e.id < write.call.id && dependsOn(file, e, read.call);
   return outermost !== undefined && [...descendants(outermost)].some(compares);
 }

@@ -1,6 +1,7 @@
 /** Recognizes reads and writes of ETS tables, caches, Redis and other key-value stores. */
 
 import { stepsIn } from '../../../analysis/calls/call-graph';
+import { isOneOf } from '../../../text/one-of';
 import { isSumOf, type LostUpdate, type StoreAccesses } from '../../../analysis/stores/lost-updates';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
@@ -48,7 +49,7 @@ export function isKeyedSet(file: FileFacts, table: Expr | undefined): boolean {
 export function isWritableByMany(file: FileFacts, table: Expr): boolean | undefined {
   const known = tableCreationOf(file, table);
   if (known) return hasTableOption(file, known, 'public');
-  return /^(?:atom|alias|attribute)$/.test(definitionOf(file, table).kind) || undefined;
+  return isOneOf(definitionOf(file, table).kind, 'atom', 'alias', 'attribute') || undefined;
 }
 
 /** Functions of libraries that overwrite the value of a key. */

@@ -1,6 +1,7 @@
 /** An optimistic write that the function retries on a conflict. */
 
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
+import { isOneOf } from '../../../text/one-of';
 import type { AccessorUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
@@ -73,7 +74,7 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   const around = [...ancestorsOf(file, read.call)].filter((e) => contains(reads.range, e.range));
   // Do not hoist a destructured read: its result may be `{:ok, value}` rather than the stored value.
   const isHoistable = around.every(
-    (e) => /^(?:call|binary)$/.test(e.kind) || (e.kind === 'match' && e.value !== read.call) || e.kind === 'block',
+    (e) => isOneOf(e.kind, 'call', 'binary') || (e.kind === 'match' && e.value !== read.call) || e.kind === 'block',
   );
   if (!retry || (bound ? isBoundTwice(file, clause, bound) : !isHoistable)) return undefined;
   if (chain) {

@@ -3,6 +3,7 @@
  */
 
 import { callSiteOf, defineCallSearch, findInExpr, libraryOf } from '../../../analysis/calls/call-graph';
+import { isOneOf } from '../../../text/one-of';
 import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
 import { sitesLeadingTo } from '../../../analysis/solver/call-paths';
 import { backingOf, reachesExternalStore } from '../../../analysis/stores/backing';
@@ -116,7 +117,7 @@ function isPerElement(file: FileFacts, e: Expr): boolean {
   const isLoopBody = (part: Expr): boolean => {
     const loop = parentOf(file, part);
     if (loop?.kind !== 'call') return loop?.kind === 'for' && loop.body === part;
-    return /^(?:fn|capture)$/.test(part.kind) && (/^(?:Enum|Stream|:lists)$/.test(loop.module ?? '') || loop.name === 'async_stream');
+    return isOneOf(part.kind, 'fn', 'capture') && (/^(?:Enum|Stream|:lists)$/.test(loop.module ?? '') || loop.name === 'async_stream');
   };
   const callers = (site: Expr, def = functionClauseOf(file, site)?.def) =>
     def ? [...localCallsOf(file, def), ...capturesOf(file, def)] : [];

@@ -1,4 +1,5 @@
 import { bindingAt, bindingsUsedIn, boundTo } from '../../../analysis/values/bindings';
+import { isOneOf } from '../../../text/one-of';
 import { branchesOf, calledFunction } from '../../../analysis/values/data-flow';
 import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand, fillTemplate, slot, slotsIn } from '../../../analysis/values/templates';
@@ -165,7 +166,7 @@ export function callbackBodyOf(moving: MovedSection, all: readonly Expr[], write
     hoisted.set(statement, [...(hoisted.get(statement) ?? []), ...before, ...changes, ...(name ? [assignmentCode(name, reply)] : [])]);
     if (name) return [replace(e.range, name)];
     const isOperand =
-      /^(?:binary|unary|field|access)$/.test(parent?.kind ?? '') || (parent?.kind === 'call' && parent.piped && parent.args[0] === e);
+      isOneOf(parent?.kind, 'binary', 'unary', 'field', 'access') || (parent?.kind === 'call' && parent.piped && parent.args[0] === e);
     return [replaceCode(file, e.range, isOperand ? asOperand(reply) : reply)];
   }
   function replyWith(value: string, state = scope.state): string {

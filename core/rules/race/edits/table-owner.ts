@@ -1,6 +1,7 @@
 /** Creates a named table in `Application.start/2`, whose process lives as long as the application. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
+import { isOneOf } from '../../../text/one-of';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { exprsRunBy } from '../../../analysis/values/data-flow';
@@ -29,7 +30,7 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
   const def = functionClauseOf(file, creation)?.def;
   const options = creation.args[1];
   if (!start || other || !def || !options || !hasTableOption(file, creation, 'public') || hasLimitWithoutReset(file)) return [];
-  const isLiteral = [...descendants(options)].every(({ kind }) => /^(?:list|pair|tuple|atom|integer)$/.test(kind));
+  const isLiteral = [...descendants(options)].every(({ kind }) => isOneOf(kind, 'list', 'pair', 'tuple', 'atom', 'integer'));
   // The original `:ets.new` remains, so it must already cope with an existing table.
   if (conditionsOf(file, creation).length === 0 && !enclosing(file, creation, 'try')) return [];
   const [own, second] = def.clauses;

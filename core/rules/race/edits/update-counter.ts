@@ -1,6 +1,7 @@
 /** Replaces an ETS lookup, sum and insert with a single `:ets.update_counter`. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
+import { isOneOf } from '../../../text/one-of';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingAt, bindingOf, bindingsUsedOutside, usesOf } from '../../../analysis/values/bindings';
@@ -168,7 +169,7 @@ function testsBefore({ file, write, section, lookup }: Counter): readonly WriteC
 
 const takesAnyRow = (pattern: Expr | undefined): boolean =>
   pattern !== undefined &&
-  ![...descendants(pattern)].some((e) => /^(?:integer|string|map)$/.test(e.kind) || (e.kind === 'atom' && e.value !== 'ok'));
+  ![...descendants(pattern)].some((e) => isOneOf(e.kind, 'integer', 'string', 'map') || (e.kind === 'atom' && e.value !== 'ok'));
 
 export const amountOf = (file: FileFacts, { by, subtracts }: CounterStep): string =>
   subtracts ? `-${asOperand(codeOf(file, by.range))}` : codeOf(file, by.range);

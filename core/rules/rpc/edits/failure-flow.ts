@@ -1,6 +1,7 @@
 /** Where a suggestion can handle a failed call, and what it can return then without moving the crash to a caller. */
 
 import { sameFileCallers, someCallPath } from '../../../analysis/solver/call-paths';
+import { isOneOf } from '../../../text/one-of';
 import { usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { capturesOf, exprsRunBy, localCallsOf, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { timerFunctions } from '../../../analysis/values/known-functions';
@@ -59,7 +60,7 @@ export function canHoistCall(file: FileFacts, call: Expr, statement: Expr): bool
     if (below === statement) break;
     const isOptional = above.kind === 'binary' && /^(?:&&|\|\||and|or)$/.test(above.operator) && above.right === below;
     const isPipedOn = above.kind === 'call' && above.piped && textOf(file, above.range).includes('\n');
-    if (isOptional || isPipedOn || /^(?:with|for|clause|fn)$/.test(above.kind)) return false;
+    if (isOptional || isPipedOn || isOneOf(above.kind, 'with', 'for', 'clause', 'fn')) return false;
   }
   return true;
 }

@@ -1,6 +1,7 @@
 /** Turns an anonymous function that is sent to another node into module, function and arguments. */
 
 import { bindingsUsedIn, isOnlyUse } from '../../../analysis/values/bindings';
+import { isOneOf } from '../../../text/one-of';
 import { calledFunction, definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
@@ -115,7 +116,7 @@ function fromForwardingClosure(file: FileFacts, { clauses, range }: Fn): NamedFu
 
 /** Whether `e` contains no calls, and so has the same value on both nodes. */
 const isData = (e: Expr): boolean =>
-  /^(?:atom|alias|integer|float|string|charlist|variable|attribute|tuple|list|pair|map|field|access)$/.test(e.kind) &&
+  isOneOf(e.kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'variable', 'attribute', 'tuple', 'list', 'pair', 'map', 'field', 'access') &&
   children(e).every(isData);
 
 /** Extracts the closure's body into a new public function that takes the captured variables as parameters. */

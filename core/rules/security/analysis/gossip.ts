@@ -1,6 +1,7 @@
 /** Detects production Gossip topologies without a secret, which accept any datagram. */
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
+import { isOneOf } from '../../../text/one-of';
 import { entriesOf, isNil, lookUp, textOf } from '../../../analysis/values/evaluation/value';
 import { ancestorPairsOf, type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
@@ -28,7 +29,7 @@ function lacksSecret(file: FileFacts, context: Context, topology: TopologyExpr):
 /** Whether the expression is under a condition other than the Mix environment. */
 export const isConditional = (file: FileFacts, e: Expr): boolean =>
   [...ancestorPairsOf(file, e)].some(
-    ([parent, at]) => /^(?:if|case|cond)$/.test(parent.kind) && environmentsAt(file, at) === environmentsAt(file, parent),
+    ([parent, at]) => isOneOf(parent.kind, 'if', 'case', 'cond') && environmentsAt(file, at) === environmentsAt(file, parent),
   );
 
 /** Whether the file offers a non-Gossip production strategy as an alternative. Gossip is then usually only for trying the project out. */

@@ -1,6 +1,7 @@
 /** Detects encoded terms that contain a node name. The receiver may not have that atom yet, so `[:safe]` would reject them. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
+import { isOneOf } from '../../../text/one-of';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { withPath } from '../../../analysis/values/flow/parts';
 import { callsTo, type FileFacts } from '../../../elixir/facts';
@@ -13,7 +14,7 @@ const nodeNameFlow = defineFlow<'name' | 'decoded'>('names of nodes and decoded 
   crosses: ['argument', 'result', 'caller'],
   from: (_file, e) =>
     e.kind === 'call' && (calledName(e) === ':erlang.binary_to_term' ? 'decoded' : nodeNameCallPattern.test(calledName(e)) && 'name'),
-  through: (_file, e) => (/^(?:tuple|list|map|struct|pair)$/.test(e.kind) ? withPath(children(e), []) : undefined),
+  through: (_file, e) => (isOneOf(e.kind, 'tuple', 'list', 'map', 'pair') ? withPath(children(e), []) : undefined),
 });
 
 const firstArgComesFrom = (file: FileFacts, { args: [first] }: Call, what: 'name' | 'decoded'): boolean =>

@@ -1,6 +1,7 @@
 /** Taint analysis for data from outside the cluster: sockets, requests and queues. */
 
 import { defineFlow, type FlowSource } from '../../../analysis/solver/flow';
+import { isOneOf } from '../../../text/one-of';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { behaviourFromParameter } from '../../../analysis/summaries/summary';
 import { parameterAt } from '../../../analysis/values/flow/backward';
@@ -31,7 +32,7 @@ const untrustedDataFlow = defineFlow<InputSourceKind>('data from outside', {
       ? withPath([e.args[0]], [])
       : undefined,
   beyond: (_file, { kind, at: { e } }) =>
-    kind === 'operator' || /^(?:string|bitstring)$/.test(e.kind) ? withPath(children(e), []) : undefined,
+    kind === 'operator' || isOneOf(e.kind, 'string', 'bitstring') ? withPath(children(e), []) : undefined,
 });
 
 /** Returns a source of outside data in the value, preferring unsigned data. Without `code`, searches only the file. */
