@@ -2,8 +2,9 @@
  * Renders a scene as an SVG timeline with one lane per node. Horizontal positions are percentages, so the chart fits any width without a
  * script and without scaling its text. It uses no inline styles, which the editor's content security policy forbids.
  */
-import { escapeXml, group, round, text, widthOf } from '../text/svg';
+
 import { isOneOf } from '../text/one-of';
+import { escapeXml, group, round, text, widthOf } from '../text/svg';
 import { seconds } from '../text/words';
 import { type Scale, scaleOf, spreadApart } from './scale';
 import { markKinds, positionedAt, spanBar, spanKinds } from './shapes';

@@ -1,11 +1,11 @@
 /** Reads `config/*.exs` into a list of settings, in the order in which Mix applies them. */
 
 import type { SourceFile } from '../analysis/sources/project-sources';
-import { isOneOf } from '../text/one-of';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { type Entry, entriesOf, environmentMark, keyOf, optionsOf, templateOf, type Value } from '../analysis/values/evaluation/value';
 import { ancestorsOf, type FileFacts, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
+import { isOneOf } from '../text/one-of';
 import { directoryOf, normalisePath } from '../text/paths';
 import type { Range } from '../text/positions';
 import { type Environments, environmentBit, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';

@@ -1,8 +1,8 @@
 /** Classifies a project's build, config and deployment files, and wraps the non-Elixir ones so that findings can be reported in them. */
 import { Lexer } from 'yaml';
-import { isOneOf } from '../text/one-of';
 import { isFetchedOrBuilt } from '../analysis/sources/file-role';
 import type { Comment, FileFacts } from '../elixir/facts';
+import { isOneOf } from '../text/one-of';
 
 const nonDeploymentDirPattern =
   /(?:^|\/)(?:test|tests|spec|fixtures|cover|priv\/templates|\.github(?!\/(?:k8s|kubernetes|deploy|manifests|helm)\/)|\.gitlab|\.circleci|\.ci)\//;

@@ -1,7 +1,6 @@
 /** Finds the places where code starts or uses a module, with the arguments and options passed. */
 
 import { visibleNodesBehind } from '../analysis/nodes/visible-nodes';
-import { isOneOf } from '../text/one-of';
 import { type Derive, sourceOf } from '../analysis/sources/project-sources';
 import { type Find, nameSegmentsOf, type Words } from '../analysis/summaries/project-code';
 import { branchEndsOf, definitionOf, definitionsOf } from '../analysis/values/data-flow';
@@ -11,6 +10,7 @@ import { collect, type FileFacts, functionClauseOf, moduleOf, onceFor, parentOf,
 import { descendants, type Expr, isAtom, keywordValue, pairsOf, tupleItems } from '../elixir/ir';
 import { cacheStart } from '../libraries/cachex';
 import { code } from '../text/markdown';
+import { isOneOf } from '../text/one-of';
 import { contains, type Place, type Range } from '../text/positions';
 import type { ProjectFacts } from './project';
 

@@ -1,7 +1,6 @@
 /** Finds a file's libcluster topologies: in config, variables, module attributes and child specs. */
 
 import { roleOf } from '../analysis/sources/file-role';
-import { isOneOf } from '../text/one-of';
 import { clausesOf } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { entriesOf, type ListValue, optionsOf, textOf, type Value, variableReadBy } from '../analysis/values/evaluation/value';
@@ -9,6 +8,7 @@ import { ancestorsOf, collect, enclosing, type FileFacts, functionsIn, onceFor, 
 import { type Call, conditionOf, descendants, type Expr, isAlias, isAtom, type Pair, tupleItems } from '../elixir/ir';
 import * as libcluster from '../libraries/libcluster';
 import { nearest } from '../text/nearest';
+import { isOneOf } from '../text/one-of';
 import { contains, type Place, type Range } from '../text/positions';
 import { configIn, isUnconditional } from './config';
 import { type Environments, environmentBit, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';

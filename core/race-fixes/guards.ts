@@ -1,7 +1,6 @@
 /** Decides in which function a racing call must lock a row, and how that function identifies the row. */
 
 import { type Binding, bindingAt, bindingOf, bindingsUsedIn, usesOf } from '../analysis/values/bindings';
-import { isOneOf } from '../text/one-of';
 import { dependenciesInFileOf, onlyCallOf, precedes } from '../analysis/values/data-flow';
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorsOf, exprsIn, type FileFacts, firstFound, parentOf, textOf } from '../elixir/facts';
@@ -9,6 +8,7 @@ import { type Call, descendants, type Expr, isEnumeration, statementsOf } from '
 import { isRepo } from '../rules/race/analysis/commits';
 import { argumentsOf, type ExprInFile, isChangedInMemory } from '../rules/race/analysis/row-history';
 import { forbidsRowLock } from '../rules/race/edits/row-lock';
+import { isOneOf } from '../text/one-of';
 import { contains } from '../text/positions';
 import type { ObservedStep } from '../text/race-evidence';
 import { servesOnlyWriters } from './callers';

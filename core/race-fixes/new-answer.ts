@@ -1,7 +1,6 @@
 /** Follows an error that an edit adds up through the project's callers, to see whether each has a clause for it. */
 
 import { usesOfPattern } from '../analysis/values/bindings';
-import { isOneOf } from '../text/one-of';
 import { clausesOf } from '../analysis/values/data-flow';
 import { isTuple, mayMatch, type Shape, variablesOf } from '../analysis/values/pattern-matching';
 import { isStatement } from '../analysis/values/result-branches';
@@ -10,6 +9,7 @@ import { type Call, type Clause, callsBelow, descendants, type Expr } from '../e
 import { isRepo } from '../rules/race/analysis/commits';
 import type { ExprInFile } from '../rules/race/analysis/row-history';
 import { isTransaction } from '../rules/race/edits/row-lock';
+import { isOneOf } from '../text/one-of';
 import { callsOf } from './callers';
 import { isTransactionHelper, transactionAround } from './effects';
 import { definitionCalled, definitionNamed, type Scene } from './scene';

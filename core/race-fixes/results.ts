@@ -1,7 +1,6 @@
 /** Classifies the values that code can return, to decide when a transaction around it commits or rolls back. */
 
 import { defineCallSearch, findInExpr } from '../analysis/calls/call-graph';
-import { isOneOf } from '../text/one-of';
 import { bindingOf } from '../analysis/values/bindings';
 import { bodiesOf, branchesOf, exprsRunBy } from '../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../elixir/facts';
@@ -9,6 +8,7 @@ import { atomOrTagOf, type Call, descendants, type Expr, tagOf, tupleItems } fro
 import { hasAnyEffect } from '../libraries/functions';
 import { isRepo, rowWriteSearch } from '../rules/race/analysis/commits';
 import { raises } from '../rules/race/edits/row-lock';
+import { isOneOf } from '../text/one-of';
 import { transactionAround } from './effects';
 import { definitionCalled, type Scene } from './scene';
 

@@ -103,7 +103,8 @@ export function concernOf({ kind, consistency, items, isPerNode, findings }: Rev
   return consistency === 'unmerged' ? staleCopies : consistency === 'lease' ? lostLock : undefined;
 }
 
-export const isOwnProtocol = ({ kind }: ReviewedPart): boolean => isOneOf(kind, 'own-consensus', 'own-election', 'guarded-election', 'decision');
+export const isOwnProtocol = ({ kind }: ReviewedPart): boolean =>
+  isOneOf(kind, 'own-consensus', 'own-election', 'guarded-election', 'decision');
 
 /** Returns the parts that have a concern, most severe first. */
 export function partsWithConcerns(parts: readonly ReviewedPart[]): readonly ReviewedPart[] {

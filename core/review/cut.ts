@@ -1,9 +1,9 @@
 /** Builds the review's partition table: the cluster split in two, with a row per component. */
 
 import type { Consistency } from '../libraries/part';
-import { isOneOf } from '../text/one-of';
 import { majority } from '../libraries/quorum';
 import type { Tone } from '../picture/look';
+import { isOneOf } from '../text/one-of';
 import type { FileLine } from './analysed-project';
 import { mayRunAlone, scaleText } from './answers/clustering';
 import type { ReviewedPart, ReviewFacts } from './facts';

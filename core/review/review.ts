@@ -1,13 +1,13 @@
 /** A review of a project's cluster: what it is, which parts are spread over nodes, what happens to each in a partition, and what to do. Plain data. */
 
 import { packageOf } from '../libraries/functions';
-import { isOneOf } from '../text/one-of';
 import { partKinds } from '../libraries/kinds';
 import type { PartKind } from '../libraries/part';
 import type { Rule, Severity } from '../lint/rule';
 import { runsMultipleInstances } from '../project/evidence';
 import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
+import { isOneOf } from '../text/one-of';
 import type { Range } from '../text/positions';
 import { type AnalysedProject, createLineLocator, type FileLine } from './analysed-project';
 import { type Conclusions, conclusionsOf } from './answers';

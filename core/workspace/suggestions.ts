@@ -20,9 +20,9 @@ export async function suggestionFormattingAt(settings: FileSettings, workspace: 
 }
 
 /** Returns the suggestions to show to a user: omits those of class `lab`, and adds "(fill in)" to the titles of templates. */
-export const prepareUserSuggestions: typeof prepareAllSuggestions = (suggestionScope, finding, ...rest) => {
+export const prepareUserSuggestions: typeof prepareAllSuggestions = (formatting, finding, ...rest) => {
   const suggestions = () => finding.suggestions?.().filter((suggestion) => suggestion.class !== 'lab') ?? [];
-  return prepareAllSuggestions(suggestionScope, { ...finding, suggestions }, ...rest).map((prepared) =>
+  return prepareAllSuggestions(formatting, { ...finding, suggestions }, ...rest).map((prepared) =>
     prepared.class === 'template' ? { ...prepared, title: `${prepared.title} (fill in)` } : prepared,
   );
 };
@@ -32,7 +32,7 @@ export const prepareUserSuggestions: typeof prepareAllSuggestions = (suggestionS
  * throws, `onFailure` is called and the finding remains. Suggestions that the gate rejects go to `onRefusal`.
  */
 export function prepareAllSuggestions(
-  suggestionScope: SuggestionFormatting,
+  formatting: SuggestionFormatting,
   finding: LintFinding,
   { settings, text, project, gate }: LintedFile,
   onFailure: (failure: Failure) => void,
@@ -47,9 +47,9 @@ export function prepareAllSuggestions(
   if (suggestions.length === 0) return [];
   const code = codeOf(settings.path, text);
   const context = {
-    ...suggestionScope,
+    ...formatting,
     ...gate,
-    targetFinding: [finding.rule],
+    targetRules: [finding.rule],
     path: settings.path,
     textOf: (path: string) => (path === settings.path ? code : project?.textOf(path)),
     isElixir: (path: string) => (path === settings.path ? settings.subject === 'elixir' : isElixir(path)),

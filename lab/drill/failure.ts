@@ -1,7 +1,7 @@
 /** Turns a cause into a reported failure: rule, message, source location and the steps that led to it. */
 
-import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
 import { isOneOf } from '../../core/text/one-of';
+import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
 import { consoleLabel, type DrillEvent, type DrillHistory, type Report, type Timeline } from '../history/drill';
 import { type Baseline, baselineOf } from '../oracles/drill/baseline';
 import { type Cause, ruleOf } from '../oracles/drill/causes';

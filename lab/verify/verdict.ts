@@ -70,7 +70,9 @@ function statusReasons(old: Check | undefined, now: Check, context: Context): re
   if (isDefault) return [];
   if (now.kind === 'drill' && (now.runs ?? 0) < minDrillRuns)
     return [{ kind: 'unknown', message: `it passed in only ${countWithNoun(now.runs ?? 0, 'run')} of ${minDrillRuns}.` }];
-  return old?.status === 'inconclusive' ? [{ kind: hasFixedFailure ? 'note' : 'unknown', message: `inconclusive at ${ref}: ${old.reason}` }] : [];
+  return old?.status === 'inconclusive'
+    ? [{ kind: hasFixedFailure ? 'note' : 'unknown', message: `inconclusive at ${ref}: ${old.reason}` }]
+    : [];
 }
 
 function defaultScenarioFailureReason(old: Check | undefined, now: Check, ref: string): Reason {

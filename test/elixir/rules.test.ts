@@ -81,7 +81,7 @@ async function* defectsOfEdits(rule: Rule, place: ExampleLocation, text: string,
   const { context, findings } = lintExample(rule, place, text);
   const outcomes = findings.flatMap(({ fix, suggestions }) => [
     ...(fix ? [outcomeOfFix(fix, context)] : []),
-    ...(suggestions?.() ?? []).map((suggestion) => outcomeOfSuggestion(suggestion, { ...context, targetFinding: [rule] })),
+    ...(suggestions?.() ?? []).map((suggestion) => outcomeOfSuggestion(suggestion, { ...context, targetRules: [rule] })),
   ]);
   for (const outcome of outcomes) {
     counts.gated++;

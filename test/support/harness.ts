@@ -365,7 +365,7 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
     const before = lint(bad).own;
     for (const [index, finding] of before.entries()) {
       const suggestions = suggestionsIn(example, finding);
-      const outcomes = suggestions.map((one) => outcomeOfSuggestion(one, { ...suggestionContextOf(example, bad), targetFinding: [rule] }));
+      const outcomes = suggestions.map((one) => outcomeOfSuggestion(one, { ...suggestionContextOf(example, bad), targetRules: [rule] }));
       const results = outcomes.filter((outcome) => 'files' in outcome);
       yield* outcomes.filter((outcome) => 'reason' in outcome).map(refusalText);
       if (results.length < outcomes.length) continue;

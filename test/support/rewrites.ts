@@ -1,11 +1,11 @@
 /** Refactorings that preserve a program's behaviour, and therefore its bugs. Each kind has several variants. */
 import { patternIds } from '../../core/analysis/summaries/field-writes';
-import { isOneOf } from '../../core/text/one-of';
 import { resultsOf } from '../../core/analysis/values/data-flow';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, isInGuard, textOf } from '../../core/elixir/facts';
 import { type Call, calledName, descendants, type Expr, statementsOf, tagOf, tupleItems } from '../../core/elixir/ir';
 import { libraryFunctionOf } from '../../core/libraries/functions';
 import type { Finding, Rule } from '../../core/lint/rule';
+import { isOneOf } from '../../core/text/one-of';
 import { applyEdits, overlaps, type TextEdit } from '../../core/text/positions';
 
 /** The library call in a rule's case that a rewrite is applied to. */
@@ -26,7 +26,8 @@ export function targetsOf(rule: Rule, file: FileFacts, findings: readonly Findin
   const weightOf = ({ call }: Target) => 2 * Number(marked.some((range) => overlaps(range, call.callee))) + Number(isTrigger(call));
   const targets = file.byId.flatMap((call): Target[] => {
     const owner = functionClauseOf(file, call);
-    if (call.kind !== 'call' || !owner || !isOneOf(owner.def.kind, 'def', 'defp') || call.range.start < owner.clause.body.range.start) return [];
+    if (call.kind !== 'call' || !owner || !isOneOf(owner.def.kind, 'def', 'defp') || call.range.start < owner.clause.body.range.start)
+      return [];
     if (!call.module || call.local || call.blocks || call.applied || !call.parens || /^(?:Logger|Ecto\.Query)/.test(call.module)) return [];
     if (file.modules.some(({ name }) => name === call.module) || isInGuard(file, call) || patternIds(file).has(call.id)) return [];
     const isInCapture = [...ancestorsOf(file, call)].some((e) => e.kind === 'fn' && e.capture);
@@ -47,7 +48,9 @@ const insertAtModuleEnd = (target: Target, code: string): TextEdit =>
   insert(hasModule(target) ? target.owner.def.module.range.end - 'end'.length : target.file.text.length, `\n  ${code}\n`);
 
 const isLiteral = (e: Expr): boolean =>
-  [...descendants(e)].every(({ kind }) => isOneOf(kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'list', 'tuple', 'pair', 'map'));
+  [...descendants(e)].every(({ kind }) =>
+    isOneOf(kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'list', 'tuple', 'pair', 'map'),
+  );
 
 /** Returns an expression's source so that it can be moved: bare keyword lists get brackets, and aliases in literals are expanded. */
 function movableSource(file: FileFacts, e: Expr): string {

@@ -58,7 +58,7 @@ export function resultsOfSuggestions(
   place: ExampleLocation,
   text: string,
 ): readonly AppliedEdit[] {
-  const context = { ...suggestionContextOf(place, text), targetFinding: rule ? [rule] : [] };
+  const context = { ...suggestionContextOf(place, text), targetRules: rule ? [rule] : [] };
   return (suggestions?.() ?? []).map((suggestion) => {
     const outcome = outcomeOfSuggestion(suggestion, context);
     return 'files' in outcome ? outcome : assert.fail(`${refusalText(outcome)}\n${text}`);

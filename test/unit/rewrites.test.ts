@@ -85,7 +85,7 @@ for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
         const { length } = after.findings;
         const isOffered = (editClass: string): boolean =>
           after.results.some(({ path, file, findings }) => {
-            const context = { ...suggestionContextOf({ path, project: { ...example.project, ...texts } }, file.text), targetFinding: [rule] };
+            const context = { ...suggestionContextOf({ path, project: { ...example.project, ...texts } }, file.text), targetRules: [rule] };
             return editsOf(findings).some((edit) => edit.class === editClass && 'files' in outcomeOfSuggestion(edit, context));
           });
         const classesBefore = classes.filter((editClass) => edits.some((edit) => edit.class === editClass));

@@ -107,7 +107,7 @@ const lists: Readonly<Record<string, List>> = {
     stays: 'it keeps a warning off correct code',
     cases: [{ rule: 'quorum-half-is-not-majority', says: 'nothing', code: 'def blocked?(votes_against, n), do: votes_against >= n / 2' }],
   },
-  others: {
+  otherNodesWordPattern: {
     stays: 'it keeps a warning off correct code',
     cases: [
       { rule: 'quorum-half-is-not-majority', says: 'nothing', code: 'def committed?(follower_acks, n), do: follower_acks >= div(n, 2)' },
@@ -527,7 +527,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  isFound: {
+  targetComesFromLookup: {
     cases: [
       {
         after: 'drydev-code/chronicle',

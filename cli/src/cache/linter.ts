@@ -58,8 +58,8 @@ const slotOf = ({ settings: { root, path, file }, text }: Omit<FileJob, 'project
 const findingsSlot = (job: LintJob): CacheSlot =>
   slotOf(
     job,
-    job.suggestionScope ? 'findings with suggestions' : 'findings',
-    [job.settings.identity(), job.suggestionScope?.width, job.usesFixes, ...job.candidates.map(({ id }) => id)].join(),
+    job.formatting ? 'findings with suggestions' : 'findings',
+    [job.settings.identity(), job.formatting?.width, job.usesFixes, ...job.candidates.map(({ id }) => id)].join(),
   );
 
 /** Returns undefined if a rule crashed, so that the result is not cached and every run reports the crash. */

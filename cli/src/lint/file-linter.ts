@@ -24,7 +24,7 @@ export interface LintJob extends FileJob {
   /** The project at the commit of `--changed-since`. */
   readonly previous: ProjectFacts | undefined;
   /** Absent unless the report shows suggestions. */
-  readonly suggestionScope: SuggestionFormatting | undefined;
+  readonly formatting: SuggestionFormatting | undefined;
   /** Whether fixes are shown or applied, and so must pass the gate. */
   readonly usesFixes: boolean;
 }
@@ -42,10 +42,10 @@ export function createFileLinter(linter: Linter): FileLinter {
     candidates: ({ settings, text, project }) => linter.candidates(settings, text, project),
     problemOf: ({ settings, text }, quickly) => linter.problemOf(settings, text, quickly),
     needsTree: ({ settings, candidates }) => candidates.length > 0 && settings.subject === 'elixir',
-    lint({ settings, text, project, candidates, previous, suggestionScope, usesFixes }) {
+    lint({ settings, text, project, candidates, previous, formatting, usesFixes }) {
       const found = linter.lint(settings, text, project, candidates, previous);
       const linted = usesFixes ? withCheckedFixes(found) : found;
-      return { ...linted, result: withPreparedSuggestions(linted, suggestionScope) };
+      return { ...linted, result: withPreparedSuggestions(linted, formatting) };
     },
   };
 }
@@ -54,16 +54,18 @@ export function createFileLinter(linter: Linter): FileLinter {
 const maxFindingsWithSuggestions = 100;
 
 /** Replaces each finding's `suggestions`, which would keep the file's IR in memory, by prepared ones in `preparedSuggestions`. */
-function withPreparedSuggestions(linted: LintedFile, suggestionScope: SuggestionFormatting | undefined): LintResult {
+function withPreparedSuggestions(linted: LintedFile, formatting: SuggestionFormatting | undefined): LintResult {
   const { result } = linted;
   const failures = [...result.failures];
   const findings = result.findings.map((finding, index): ReportedFinding => {
     const { suggestions: _, ...plain } = finding;
-    const isOffered = suggestionScope && index < maxFindingsWithSuggestions;
+    const isOffered = formatting && index < maxFindingsWithSuggestions;
     const design = designKindOf(finding) && { designSubject: designSubjectOf(finding, linted) };
     const refusals = [...(finding.refusals ?? [])];
     const refuse = (refusal: Refusal, at: number) => refusals.push({ ...refusal, isFirst: at === 0 && !finding.fix && !finding.refusals });
-    const preparedSuggestions = isOffered ? prepareUserSuggestions(suggestionScope, finding, linted, (failure) => failures.push(failure), refuse) : [];
+    const preparedSuggestions = isOffered
+      ? prepareUserSuggestions(formatting, finding, linted, (failure) => failures.push(failure), refuse)
+      : [];
     return { ...plain, ...design, preparedSuggestions, ...(refusals.length > 0 && { refusals }) };
   });
   return { ...result, findings, failures };

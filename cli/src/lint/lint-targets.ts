@@ -155,8 +155,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       const candidates = candidatesOf(each);
       if (candidates.length === 0) unneeded.push({ target, text });
       if (candidates.length === 0 && !watch) continue;
-      const suggestionScope = request.suggesting ? await suggestionFormattingAt(settings, workspace) : undefined;
-      const job = { settings, text, project, candidates, previous, suggestionScope, usesFixes };
+      const formatting = request.suggesting ? await suggestionFormattingAt(settings, workspace) : undefined;
+      const job = { settings, text, project, candidates, previous, formatting, usesFixes };
       jobs.set(target, job);
     }
     const needed = [...jobs].flatMap(([{ file, settings }, job]) =>

@@ -1,9 +1,9 @@
 /** Recognises lists and counts of nodes, and whether they come from the currently connected nodes or from a fixed list. */
 
 import { type FileFacts, firstFound, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { arrowValuesOf, type Call, calledName, children, type Expr } from '../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
 import { sameFileCallers, someCallPath } from '../solver/call-paths';
 import { defineFlow } from '../solver/flow';
 import { fieldWrites } from '../summaries/field-writes';

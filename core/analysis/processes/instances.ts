@@ -1,9 +1,9 @@
 /** Infers how many processes run a module's callbacks, from the name that it registers and from where it is started. */
 
 import { ancestorsOf, callsIn, collect, type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { clusterRegistryModules, modulesWithEffect, restartsOnOtherNode, singletonModules } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
 import { stepsIn } from '../calls/call-graph';
 import { lastPart } from '../sources/project-sources';
 import { perModule } from '../summaries/descriptions';
@@ -109,6 +109,7 @@ const childStartsIn = (file: FileFacts): readonly ChildStart[] =>
     if (above.some((at) => singletonStarters.includes(starterOf(at) || ''))) return start('singleton');
     if (around.kind !== 'list' || above.some(({ kind }) => kind === 'for' || kind === 'fn')) return start('dynamic');
     // A list that a function returns directly is usually one of several, selected by the function's clauses.
-    const isChosen = above.some(({ kind }) => isOneOf(kind, 'if', 'case', 'cond')) || !above.some(({ kind }) => isOneOf(kind, 'match', 'call'));
+    const isChosen =
+      above.some(({ kind }) => isOneOf(kind, 'if', 'case', 'cond')) || !above.some(({ kind }) => isOneOf(kind, 'match', 'call'));
     return start(isChosen ? 'conditional' : 'listed');
   });

@@ -1,9 +1,9 @@
 /** Resolves an argument to a literal, through an attribute, a variable, a default argument or a field of a server's state. */
 
 import { type FileFacts, type FunctionDef, isProcess, moduleOf, textOf } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { children, type Expr, isAtom } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
+import { isOneOf } from '../../text/one-of';
 import { fieldWritesIn } from '../summaries/field-writes';
 import { defaultsOf } from '../summaries/wrappers';
 import { bindingOf } from '../values/bindings';
@@ -38,7 +38,8 @@ export function constantBehind(file: FileFacts, e: Expr, elsewhere: IsPassedElse
 const isEmpty = (e: Expr): boolean => isAtom(e, 'nil') || (isOneOf(e.kind, 'list', 'map') && children(e).length === 0);
 
 function isLiteral(e: Expr, depth = 0): boolean {
-  if (!isOneOf(e.kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'list', 'tuple', 'pair', 'map')) return depth > 0 && e.kind === 'attribute';
+  if (!isOneOf(e.kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'list', 'tuple', 'pair', 'map'))
+    return depth > 0 && e.kind === 'attribute';
   const parts = children(e);
   return depth < 6 && parts.length <= 20 && parts.every((part) => isLiteral(part, depth + 1));
 }

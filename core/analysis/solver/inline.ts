@@ -1,11 +1,11 @@
 /** Inlines a wrapper's body at a call, in the IR. */
 
 import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, children, descendants, type Expr, onlyClauseOf } from '../../elixir/ir';
 import { type Emit, mapChildren } from '../../elixir/rewrite';
 import { countSteps } from '../../elixir/step-budget';
 import { splitName } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
 import { type Range, shiftedBy } from '../../text/positions';
 import type { Wrapper } from '../summaries/wrappers';
 import { type ChainResolver, isSelfOrNodeCall } from './chains';

@@ -15,13 +15,13 @@ import {
   functionsIn,
   onceFor,
 } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, children, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { mapChildren, rewriteFacts } from '../../elixir/rewrite';
 import { OutOfSteps, withSeparateBudget } from '../../elixir/step-budget';
 import { once } from '../../incremental/reads';
 import { splitName } from '../../libraries/functions';
 import { isOperation } from '../../libraries/operations';
+import { isOneOf } from '../../text/one-of';
 import { type Range, shiftedBy } from '../../text/positions';
 import { callersOfFunction, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';

@@ -1,8 +1,8 @@
 /** Follows a result of a known shape, such as `{:badrpc, _}`, to the clauses that match it. */
 
 import { ancestorsOf, callsAt, callsTo, type FileFacts, fullNameOf, functionClauseOf, parentOf } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, type Clause, descendants, type Expr, isAtom, tupleItems } from '../../elixir/ir';
+import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
 import type { Code } from '../summaries/project-code';
 import { usesOfPattern } from '../values/bindings';

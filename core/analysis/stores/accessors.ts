@@ -1,9 +1,9 @@
 /** Inspects the code behind a getter and a setter: whether they use the same key, and whether another process can reach their store. */
 
 import { callsAt, callsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, calledName, type Expr, onlyClauseOf, tupleItems } from '../../elixir/ir';
 import { argumentOf, libraryFunctionOf } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
 import {
   type CallSite,
   calleesOf,

@@ -12,10 +12,10 @@ import {
   moduleOf,
   onceFor,
 } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, calledName, descendants, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
+import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
 import { type CallSite, callSiteOf, placeOf, runsInOtherProcess, stepAt } from '../calls/call-graph';
 import { findOnEveryCallPath } from '../solver/call-paths';

@@ -1,11 +1,11 @@
 /** Recognises operations that take a lock, from library calls and SQL or Redis commands rather than from the project's function names. */
 
 import { ancestorsOf, enclosing, type FileFacts, parentOf, textOf } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, calledName, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../elixir/ir';
 import { lockCalls, lockRequests } from '../../libraries/etcd';
 import { type FunctionReference, hasAnyEffect, libraryModuleOf, modulesWithEffect } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
+import { isOneOf } from '../../text/one-of';
 import { guardsNothing, isLocalLock } from '../values/lock-arguments';
 import { isLogged } from '../values/logging';
 import { isResultUsed } from '../values/result-branches';

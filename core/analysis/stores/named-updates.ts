@@ -1,9 +1,9 @@
 /** Lost updates through stores that no library describes: a write whose value is computed from a read of the same module and arguments. */
 
 import { collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, descendants, type Expr, isVariable, onlyClauseOf, tagOf } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
 import type { Code } from '../summaries/project-code';
 import { utilityModules } from '../summaries/summary';
 import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';

@@ -1,11 +1,11 @@
 /** Extracts wrappers: small functions around a library operation, as plain data that can be inlined into any file. */
 
 import { enclosing, type FileFacts, type FunctionDef, fullNameOf, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, children, containsKind, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { mapChildren } from '../../elixir/rewrite';
 import { withoutRecording } from '../../incremental/reads';
 import { isOperation } from '../../libraries/operations';
+import { isOneOf } from '../../text/one-of';
 import { contains, type Range, shiftedBy } from '../../text/positions';
 import { defineQuestion } from '../sources/file-queries';
 import type { SourceFile } from '../sources/source-file';

@@ -1,9 +1,9 @@
 /** Finds the expressions that are stored inside a value, through constructors and variables. */
 
 import type { FileFacts } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { calledName, type Expr } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
 import { branchEndsOf, definitionOf } from './data-flow';
 import { type Flow, traceBack } from './flow/backward';
 import { everything } from './flow/parts';

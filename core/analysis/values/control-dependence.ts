@@ -1,8 +1,8 @@
 /** Control dependence: the values and statements that decide whether an expression runs, within its function. */
 
 import { ancestorPairsOf, type FileFacts, type FunctionClause } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { atomOrTagOf, type Binary, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
+import { isOneOf } from '../../text/one-of';
 import { type Part, patternAround, withPath } from './flow/parts';
 
 /** The values that branches, guards and function heads test on the way to `e`. */

@@ -1,9 +1,9 @@
 /** Splits identifiers into words, for heuristics on names. */
 
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { descendants, type Expr } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
+import { isOneOf } from '../../text/one-of';
 
 /** The words of every name in an expression, in lower case: `Enum.count(state.granted_votes)` → count, state, granted, votes. */
 export const wordsOf = (...exprs: readonly Expr[]): ReadonlySet<string> =>
@@ -12,7 +12,11 @@ export const wordsOf = (...exprs: readonly Expr[]): ReadonlySet<string> =>
 function namesIn(e: Expr): readonly string[] {
   countSteps();
   if (e.kind === 'call') return /^(?:Kernel|Enum|Map|MapSet|List|Keyword)$/.test(e.module ?? '') ? [e.name] : [e.name, e.module ?? ''];
-  return e.kind === 'atom' ? [e.value] : 'name' in e && isOneOf(e.kind, 'variable', 'field', 'attribute', 'alias', 'capture') ? [e.name] : [];
+  return e.kind === 'atom'
+    ? [e.value]
+    : 'name' in e && isOneOf(e.kind, 'variable', 'field', 'attribute', 'alias', 'capture')
+      ? [e.name]
+      : [];
 }
 
 /** Returns the words in the name of the enclosing function. */

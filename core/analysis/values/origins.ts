@@ -4,11 +4,11 @@
  */
 
 import { type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, calledName, children, type Expr, type List } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { isMulti } from '../../libraries/ecto';
 import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
 import type { Path, PathStep } from './bindings';
 import { calledFunction } from './data-flow';
 import { type Flow, parameterAt, type TraceEnd, traceBack, type Visit } from './flow/backward';

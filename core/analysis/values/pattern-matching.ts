@@ -1,8 +1,8 @@
 /** Whether a pattern or a clause matches a value of which only the shape is known. */
 
 import type { FunctionClause, FunctionDef } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Clause, type Expr, stringValue, tagOf, tupleItems, type Variable } from '../../elixir/ir';
+import { isOneOf } from '../../text/one-of';
 
 /** A value or a pattern as plain data: an atom without its colon, a tuple, or another term. Undefined may be anything. */
 export type Shape = string | undefined | readonly Shape[] | Term;

@@ -1,8 +1,8 @@
 /** Code as plain data, with slots for its variables: to compare it with code elsewhere, or to write it there. */
 
 import { type FileFacts, type FunctionClause, parentOf, textOf } from '../../elixir/facts';
-import { isOneOf } from '../../text/one-of';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { isOneOf } from '../../text/one-of';
 import { applyEdits, contains, indentationAt, type Range, type TextEdit } from '../../text/positions';
 import { parameterOf } from './bindings';
 

@@ -1,7 +1,7 @@
 /** Imitates how `mix format` treats multi-line code: `do` blocks, clause bodies on their own lines, and blank lines. */
 
-import { lineEnding } from '../../text/positions';
 import { isOneOf } from '../../text/one-of';
+import { lineEnding } from '../../text/positions';
 import type { SyntaxNode } from '../node';
 import {
   breakAt,

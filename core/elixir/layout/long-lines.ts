@@ -1,7 +1,7 @@
 /** Breaks long lines as `mix format` does: at the outermost construct that allows a break. */
 
-import { overlaps, type Range } from '../../text/positions';
 import { isOneOf } from '../../text/one-of';
+import { overlaps, type Range } from '../../text/positions';
 import type { SyntaxNode } from '../node';
 import { breakFn } from './blocks';
 import {

@@ -1,7 +1,7 @@
 /** The parsed text being formatted, with helpers for lines, columns and whitespace edits. */
 
-import { indentationAt, lineEnding, overlaps, type Range, type TextEdit } from '../../text/positions';
 import { isOneOf } from '../../text/one-of';
+import { indentationAt, lineEnding, overlaps, type Range, type TextEdit } from '../../text/positions';
 import type { SyntaxNode, SyntaxTree } from '../node';
 
 export interface LayoutContext {

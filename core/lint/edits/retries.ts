@@ -1,12 +1,12 @@
 /** Helpers for edits that make a function retry after it has lost a race. */
 
 import { isPureCall } from '../../analysis/stores/backing';
-import { isOneOf } from '../../text/one-of';
 import { type Code, onceInCode } from '../../analysis/summaries/project-code';
 import { bindingAt } from '../../analysis/values/bindings';
 import { nameInPattern } from '../../analysis/values/pattern-matching';
 import { callsIn, exprsIn, type FileFacts, type FunctionClause, groupBy, onceFor } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
+import { isOneOf } from '../../text/one-of';
 import { codeOf } from './code';
 
 /** Returns the clause's calls that may have side effects, which a retry would repeat. */

@@ -24,7 +24,7 @@ export interface GateContext {
   /** Findings before the edit, by path, to avoid linting those files again. */
   readonly known?: ReadonlyMap<string, readonly LintFinding[]>;
   /** The rules whose findings the edit is meant to resolve. */
-  readonly targetFinding?: readonly Rule[];
+  readonly targetRules?: readonly Rule[];
   /** Parses the files if there is no project. */
   readonly sources: Pick<Sources, 'of'>;
 }
@@ -55,7 +55,7 @@ export function refusalOf(
 }
 
 /** Yields faults lazily, cheapest check first, since the caller stops at the first fault that it does not accept. */
-function* faultsOf(files: readonly EditedFile[], { options, sources, known, targetFinding = [] }: GateContext): Iterable<Fault> {
+function* faultsOf(files: readonly EditedFile[], { options, sources, known, targetRules = [] }: GateContext): Iterable<Fault> {
   const real = options.context.project;
   const supposed = real?.supposing(new Map(files.map(({ path, after }) => [path, after])));
   const project = supposed && withClusterSetting(supposed, options.cluster);
@@ -71,7 +71,7 @@ function* faultsOf(files: readonly EditedFile[], { options, sources, known, targ
     const remaining = now.findings();
     yield* newFindings(remaining, () => known?.get(path) ?? old.findings());
     const findingsIn = (text: string) => (text === after ? remaining : versionOf(text, real).findings());
-    if (change) yield* hiddenFindings(change, (text) => findingsIn(text).filter(({ rule }) => !targetFinding.includes(rule)));
+    if (change) yield* hiddenFindings(change, (text) => findingsIn(text).filter(({ rule }) => !targetRules.includes(rule)));
   }
 }
 

@@ -3,8 +3,8 @@
  * `vm.args`, in that order.
  */
 
-import { directoryOf } from '../../text/paths';
 import { isOneOf } from '../../text/one-of';
+import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
 import { contains } from '../../text/positions';
 import { isDevOrSamplePath } from '../manifests';

@@ -1,12 +1,12 @@
 /** Helpers for remote calls: their timeouts, their target, and the kind of code that makes them. */
 
 import { bindingOf } from '../../analysis/values/bindings';
-import { isOneOf } from '../../text/one-of';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
 import type { ProjectContext } from '../project';
 
 /** Remote call functions that wait forever unless given a timeout. */
@@ -21,7 +21,9 @@ export function callsWithoutTimeout(file: FileFacts): readonly Call[] {
     if (!known.optionalNodes) return true;
     // `multicall(module, function, arguments, timeout)` has four arguments too.
     const [, second, third, fourth] = call.args;
-    return fourth ? fourth.kind === 'list' || third?.kind === 'atom' : isOneOf(second?.kind, 'atom', 'alias', 'variable', 'attribute', 'field');
+    return fourth
+      ? fourth.kind === 'list' || third?.kind === 'atom'
+      : isOneOf(second?.kind, 'atom', 'alias', 'variable', 'attribute', 'field');
   });
 }
 

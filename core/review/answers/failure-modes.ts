@@ -12,7 +12,8 @@ export function failureModes(facts: ReviewFacts, findings: readonly ReviewFindin
   const { cluster, parts } = facts;
   const { size } = cluster;
   const voting = parts.filter((part) => part.consistency === 'majority');
-  const hasQuorum = voting.length > 0 || parts.some(({ kind }) => isOneOf(kind, 'decision', 'own-consensus', 'guarded-election', 'horde-quorum'));
+  const hasQuorum =
+    voting.length > 0 || parts.some(({ kind }) => isOneOf(kind, 'decision', 'own-consensus', 'guarded-election', 'horde-quorum'));
   const clocks = findings.filter(({ rule, isOnlyLogged }) => rule.startsWith('clock-wall-') && !isOnlyLogged);
   const split =
     size && size.nodes > 1 && `${size.split.join(' and ')} leaves ${size.decides ? 'a majority on one side' : 'no side with a majority'}`;

@@ -1,7 +1,6 @@
 /** Finds code that picks a leader or an owner from the currently visible nodes. */
 
 import { isQuorumName, quorumComparisonsIn } from '../../analysis/nodes/quorum';
-import { isOneOf } from '../../text/one-of';
 import type { Code } from '../../analysis/summaries/project-code';
 import { definitionOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
@@ -11,6 +10,7 @@ import { calledName, descendants, type Expr, stringValue } from '../../elixir/ir
 import { nodeListFunctions } from '../../libraries/functions';
 import { singleHolderLibraries } from '../../libraries/kinds';
 import type { PartKind } from '../../libraries/part';
+import { isOneOf } from '../../text/one-of';
 import { type CustomComponent, enclosingNameOf } from './component';
 import { guardsIn } from './guards';
 import { isMadeOfVisibleNodes } from './visible-lists';

@@ -4,13 +4,13 @@
  */
 
 import { lockOf } from '../../analysis/stores/lock-operations';
-import { isOneOf } from '../../text/one-of';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { isLogged } from '../../analysis/values/logging';
 import { wordsIn } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, moduleOf, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, stringValue } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
 
 export type ExternalLock = 'sessionLock' | 'transactionLock' | 'rowLease' | 'redisLock' | 'redisClaim' | 'serviceLease';
 

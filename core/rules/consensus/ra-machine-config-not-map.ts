@@ -1,7 +1,7 @@
 import { definitionOf } from '../../analysis/values/data-flow';
-import { isOneOf } from '../../text/one-of';
 import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
+import { isOneOf } from '../../text/one-of';
 import { machineConfigsIn } from './analysis/ra';
 import { configMapSuggestions } from './edits/ra-startup';
 

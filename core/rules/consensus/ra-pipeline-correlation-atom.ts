@@ -1,5 +1,4 @@
 import { patternIds } from '../../analysis/summaries/field-writes';
-import { isOneOf } from '../../text/one-of';
 import { bindingOf, boundTo, usesOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
@@ -9,6 +8,7 @@ import { suggestFix } from '../../lint/edits/code';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { isDependencyOlderThan } from '../../project/project';
+import { isOneOf } from '../../text/one-of';
 
 export default {
   id: 'ra-pipeline-correlation-atom',

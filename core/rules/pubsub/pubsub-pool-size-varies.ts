@@ -1,5 +1,4 @@
 import { defineFlow } from '../../analysis/solver/flow';
-import { isOneOf } from '../../text/one-of';
 import { boundTo } from '../../analysis/values/bindings';
 import { constantOf, evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { settingReaders } from '../../analysis/values/known-functions';
@@ -16,6 +15,7 @@ import type { Rule, Suggestion } from '../../lint/rule';
 import { settingOf } from '../../project/config';
 import type { ProjectFacts } from '../../project/project';
 import { startsIn } from '../../project/sites';
+import { isOneOf } from '../../text/one-of';
 import { contains } from '../../text/positions';
 
 export default {

@@ -1,5 +1,4 @@
 import { namedValuesIn } from '../../analysis/nodes/quorum';
-import { isOneOf } from '../../text/one-of';
 import { runsOnMessage } from '../../analysis/nodes/visible-nodes';
 import { inlinedCopiesOf } from '../../analysis/solver/inline';
 import { codeAround } from '../../analysis/summaries/project-code';
@@ -12,6 +11,7 @@ import { ancestorsOf, exprsIn, type FileFacts, type FunctionClause, functionClau
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
 import { nodeListFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
+import { isOneOf } from '../../text/one-of';
 import { contains, type Range } from '../../text/positions';
 import { isLeaderName, isThisNode, leaderRolePattern, mentionsRole } from './analysis/claims';
 import { firstNodeBranch, matchRanksFirstTest, type NodePick, pickBehind, pickOf } from './analysis/election';
@@ -108,7 +108,8 @@ const positionalLeaderWrites = (file: FileFacts): readonly Write[] =>
 
 /** Returns the node pick that `e` compares with `node()` or `self()`. */
 function comparedPick({ file, code }: GuardScope, e: Binary): NodePick | undefined {
-  if (!/^[!=]==?$/.test(e.operator) || [e.left, e.right].some(({ kind }) => isOneOf(kind, 'atom', 'integer', 'string', 'list'))) return undefined;
+  if (!/^[!=]==?$/.test(e.operator) || [e.left, e.right].some(({ kind }) => isOneOf(kind, 'atom', 'integer', 'string', 'list')))
+    return undefined;
   for (const [one, other] of bothOrders(e)) {
     if (testsProcessLocation(file, other)) continue;
     if (isThisNode(file, one) || comesOnlyFrom(file, one, 'self')) return pickOf(file, other, code);

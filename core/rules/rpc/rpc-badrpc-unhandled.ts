@@ -1,5 +1,4 @@
 import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
-import { isOneOf } from '../../text/one-of';
 import { badrpcResult, type Outcome, outcomesAcrossFiles, outcomesOf } from '../../analysis/solver/outcomes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { usesOfPattern } from '../../analysis/values/bindings';
@@ -10,6 +9,7 @@ import { atomOrTagOf, type Call, type Expr, isUnderscored, tupleItems } from '..
 import { functionsWhere } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInRpcWrapper, targetsLocalNode } from '../../project/usage/remote';
+import { isOneOf } from '../../text/one-of';
 import { misuseOf, namesBadrpc } from './analysis/collected-results';
 import {
   badrpcClauseSuggestions,

@@ -1,7 +1,7 @@
 /** Builds the tracks for cluster-wide checks: membership views, the observed value, `always` invariants and hanging calls. */
 
-import { countWithNoun, truncateLine } from '../../../core/text/words';
 import { isOneOf } from '../../../core/text/one-of';
+import { countWithNoun, truncateLine } from '../../../core/text/words';
 import { consoleLabel, type DrillHistory, type Label, type Look, type Observation, type Timeline } from '../../history/drill';
 import { type Baseline, viewKey } from '../../oracles/drill/baseline';
 import { mustSurvive } from '../../oracles/drill/observed';

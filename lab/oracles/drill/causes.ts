@@ -1,6 +1,7 @@
 /** One cause gives one finding: problems of one kind and place are grouped, and consequences are folded into their cause. */
-import type { DetectedProblem } from './index';
+
 import { isOneOf } from '../../../core/text/one-of';
+import type { DetectedProblem } from './index';
 import { cascadeMs } from './lifecycle';
 import type { ProblemKind } from './problem';
 

@@ -1,6 +1,7 @@
 /** Finds version clashes: problems of a mixed-version deploy that neither version has on its own. */
-import { truncateLine } from '../../../core/text/words';
+
 import { isOneOf } from '../../../core/text/one-of';
+import { truncateLine } from '../../../core/text/words';
 import type { DrillEvent, DrillHistory, DrillOutline, EventOf, Label, Timeline } from '../../history/drill';
 import type { Place } from '../../history/place';
 import type { Version } from '../../history/versions';

@@ -1,6 +1,7 @@
 /** Infers from the single-node test run how each store is used, and thus which writes are intentionally node-local. */
-import type { Step, Store, StoreAccess, TestRun } from '../../history/steps';
+
 import { isOneOf } from '../../../core/text/one-of';
+import type { Step, Store, StoreAccess, TestRun } from '../../history/steps';
 
 /** A store access, with its step and that step's index. */
 export interface Access extends StoreAccess {

@@ -139,8 +139,8 @@ export function createDocumentHandlers({
   ): Promise<ReadonlyMap<LintFinding, readonly PreparedSuggestion[]>> {
     const failed = ({ rule, error }: Failure): void =>
       log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${detailOf(error)}`);
-    const suggestionScope = await suggestionFormattingAt(linted.settings, workspace);
-    return new Map(findings.map((finding) => [finding, prepareUserSuggestions(suggestionScope, finding, linted, failed)]));
+    const formatting = await suggestionFormattingAt(linted.settings, workspace);
+    return new Map(findings.map((finding) => [finding, prepareUserSuggestions(formatting, finding, linted, failed)]));
   }
 
   /** Groups an action's edits by file. `own` is the document of the request. */

@@ -21,7 +21,7 @@ import { projectAt } from './project-at';
 export async function reviewAt(
   uri: string,
   workspace: Workspace,
-  { linterAt, documentSettingsOf: standingOf, problemOf }: Linting,
+  { linterAt, documentSettingsOf, problemOf }: Linting,
   token: CancellationToken,
 ): Promise<ProjectReview | ResponseError<void>> {
   const { projects, files } = workspace;
@@ -37,12 +37,12 @@ export async function reviewAt(
     findings.push(
       ...found.map(({ rule, severity, message, range, loweredFrom }) => ({ rule, severity, message, range, loweredFrom, path })),
     );
-    const standing = await standingOf(uriOf(placeIn(root, path)).toString());
+    const standing = await documentSettingsOf(uriOf(placeIn(root, path)).toString());
     const problem = text === undefined || standing.notLinted ? undefined : problemOf(standing.settings, text);
     if (problem && !problem.template) unchecked.push({ path, line: problem.line, cause: problem.cause });
     if (token.isCancellationRequested) return new ResponseError(LSPErrorCodes.RequestCancelled, 'Cancelled');
   }
-  unchecked.push(...(await unreadFilesOf(root, workspace, standingOf)));
+  unchecked.push(...(await unreadFilesOf(root, workspace, documentSettingsOf)));
   const context = await reviewContextOf(workspace, project);
   const review = reviewProject({
     ...context,
@@ -65,14 +65,14 @@ export async function reviewAt(
 async function unreadFilesOf(
   root: string,
   { filesBelow, files }: Workspace,
-  standingOf: Linting['standingOf'],
+  documentSettingsOf: Linting['documentSettingsOf'],
 ): Promise<readonly UncheckedFile[]> {
   const unread: UncheckedFile[] = [];
   for (const { file } of (await filesBelow(root)).files) {
     const path = pathWithin(root, file) ?? file;
     const source = await files.read(file);
     if (source.kind === 'missing' || (source.kind === 'text' && !isTooLarge(source.text, path))) continue;
-    const standing = await standingOf(uriOf(file).toString());
+    const standing = await documentSettingsOf(uriOf(file).toString());
     if (!standing.notLinted && standing.settings.root === root)
       unread.push({ path, line: 1, cause: source.kind === 'text' ? 'too large' : source.reason });
   }

@@ -1,8 +1,8 @@
 /** Resolves a read of a module attribute to its value. */
 
 import { type FileFacts, lowerBoundIndex, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
-import { isOneOf } from '../../../text/one-of';
 import type { Attribute, Expr } from '../../../elixir/ir';
+import { isOneOf } from '../../../text/one-of';
 import { contains } from '../../../text/positions';
 
 /** Returns the value last assigned before the read. Undefined for an attribute that may accumulate, or is conditionally reassigned. */

@@ -1,8 +1,8 @@
 /** Access paths, which address a value inside another one. A map is modelled as a collection of `{key, value}` tuples, as in `Enum`. */
 
 import { type FileFacts, parentOf } from '../../../elixir/facts';
-import { isOneOf } from '../../../text/one-of';
 import { type Call, type Expr, stringValue, tagOf } from '../../../elixir/ir';
+import { isOneOf } from '../../../text/one-of';
 
 /**
  * Selects a part of a value:

@@ -1,8 +1,8 @@
 /** Models the places through which values flow other than calls: process state, Agents, ETS tables, messages, replies and child options. */
 
 import { addToGroup, callsTo, type FileFacts, findModule, groupBy, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
-import { isOneOf } from '../../../text/one-of';
 import { atomOrTagOf, type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
+import { isOneOf } from '../../../text/one-of';
 import { definitionOf } from '../data-flow';
 import { returnedBy } from './containers';
 import { type Part, type Selectors, withPath } from './parts';

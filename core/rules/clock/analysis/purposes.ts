@@ -1,11 +1,11 @@
 /** Classifies how a value is used: to make a decision, to set a timer, or only for display. */
 
 import { branchesOf, calledFunction, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
-import { isOneOf } from '../../../text/one-of';
 import { type ForwardFlow, type Holder, traceForward } from '../../../analysis/values/flow/forward';
 import type { Part } from '../../../analysis/values/flow/parts';
 import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import { calledName, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
+import { isOneOf } from '../../../text/one-of';
 
 /**
  * - `shown`: every use ends in a log line, a string or a metric.
@@ -53,7 +53,9 @@ const purposeFlow: ForwardFlow<Purpose> = {
 };
 
 function isSelectedByCondition({ e, previous }: Holder): boolean {
-  return previous !== undefined && ((isOneOf(e.kind, 'if', 'cond', 'case') && !isBranchOf(e, previous.e)) || isSelectedByCondition(previous));
+  return (
+    previous !== undefined && ((isOneOf(e.kind, 'if', 'cond', 'case') && !isBranchOf(e, previous.e)) || isSelectedByCondition(previous))
+  );
 }
 
 const isBranchOf = (branch: Expr, e: Expr): boolean => e.kind === 'clause' || branchesOf(branch).includes(e);

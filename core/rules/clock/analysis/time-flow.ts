@@ -4,7 +4,6 @@
  */
 
 import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
-import { isOneOf } from '../../../text/one-of';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { type Flow, parameterAt, type TraceEnd, traceBack } from '../../../analysis/values/flow/backward';
@@ -24,6 +23,7 @@ import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionDef, groupBy, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
 import { hasAnyEffect } from '../../../libraries/functions';
+import { isOneOf } from '../../../text/one-of';
 import { matchSpecColumn, selectedBy } from './match-specs';
 
 export interface Trace {
@@ -184,7 +184,8 @@ class TimeFlow implements Flow<never> {
       if (path.length > 0) return withPath(returnedCollections(def.module, file), path);
       if (!def.clauses.some(({ defaults }) => defaults.has(parameterAt(file, e)?.index ?? -1))) this.trace.publicFunctions.add(def);
     }
-    if (isSupplied || port?.[0].kind === 'init' || (kind === 'literal' && !isOneOf(e.kind, 'float', 'alias', 'fn', 'sigil', 'bitstring'))) return [];
+    if (isSupplied || port?.[0].kind === 'init' || (kind === 'literal' && !isOneOf(e.kind, 'float', 'alias', 'fn', 'sigil', 'bitstring')))
+      return [];
     const isOwn = e.kind === 'call' && ((isStandardLibraryCall(e) && e.name !== 'apply') || clockOf(e));
     this.end(kind === 'message' || (kind === 'call' && !isOwn) ? 'isExternal' : 'isUnknown');
     return [];

@@ -1,13 +1,13 @@
 /** Rewrites readings, date arithmetic and comparisons of the wall clock as integer arithmetic on monotonic time. */
 
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { isOneOf } from '../../../text/one-of';
 import { originsOf } from '../../../analysis/values/origins';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { containsKind, isUnderscored } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/edits/basic';
+import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
 import type { TimeOperation } from '../analysis/clocks';
 import { shiftedTime, wallReadingIn } from '../analysis/time-flow';

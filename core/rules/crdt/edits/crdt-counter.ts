@@ -1,7 +1,6 @@
 /** Turns a counter under one key of a delta CRDT into one key per replica. */
 
 import { isOnlyUse } from '../../../analysis/values/bindings';
-import { isOneOf } from '../../../text/one-of';
 import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
@@ -13,6 +12,7 @@ import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
+import { isOneOf } from '../../../text/one-of';
 
 /** Rewrites `put(crdt, key, get(crdt, key) + amount)`, and makes the module's other reads sum the per-replica keys. */
 export function counterSuggestions(file: FileFacts, read: Call, write: Call): readonly Suggestion[] {

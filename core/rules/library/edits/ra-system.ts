@@ -1,13 +1,13 @@
 /** Suggestions for a `:ra` call that lacks the system argument. */
 
 import { visibleListBehind } from '../../../analysis/nodes/visible-nodes';
-import { isOneOf } from '../../../text/one-of';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import type { Suggestion } from '../../../lint/rule';
+import { isOneOf } from '../../../text/one-of';
 
 export function* systemArgumentSuggestions(file: FileFacts, call: Call, timed: boolean, hasFix: boolean): Iterable<Suggestion> {
   if (call.applied || (timed && leavesUnusedVariable(file, call.args[3] as Expr))) return;

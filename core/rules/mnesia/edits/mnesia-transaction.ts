@@ -1,7 +1,6 @@
 /** Puts the read and the write of a row into one transaction, with a write lock. */
 
 import { findInExpr } from '../../../analysis/calls/call-graph';
-import { isOneOf } from '../../../text/one-of';
 import { isPureCall, lastingEffectSearch } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedOutside, usesVariableBoundIn } from '../../../analysis/values/bindings';
@@ -28,6 +27,7 @@ import { deferEffects } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
 import { sectionOf } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
+import { isOneOf } from '../../../text/one-of';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { dirtyActivityAround, type RowUpdate, transactionAround } from '../analysis/mnesia';
 

@@ -1,7 +1,6 @@
 /** Finds guards whose result controls a piece of code, in the same function or through calls into any module. */
 
 import { everyCallPath, sameFileCallers } from '../../../analysis/solver/call-paths';
-import { isOneOf } from '../../../text/one-of';
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
@@ -27,6 +26,7 @@ import {
 } from '../../../elixir/facts';
 import { type Call, calledName, children, conditionOf, containsKind, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
 import type { RelatedPlace } from '../../../lint/rule';
+import { isOneOf } from '../../../text/one-of';
 import type { Place } from '../../../text/positions';
 import { callsKnownLibrary, claimsIn, isLeaderName } from './claims';
 import { type GuardKind, guardKindOf, lockKind, takesLock, waitsForLock } from './guard-operations';

@@ -1,7 +1,6 @@
 /** Finds quorum checks that guard becoming the leader but are never repeated while the node leads. */
 
 import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
-import { isOneOf } from '../../../text/one-of';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { someCallPath } from '../../../analysis/solver/call-paths';
 import { usesOfPattern } from '../../../analysis/values/bindings';
@@ -11,6 +10,7 @@ import { hasWord } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { children, conditionOf, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
 import { hasAnyEffect } from '../../../libraries/functions';
+import { isOneOf } from '../../../text/one-of';
 import { contains } from '../../../text/positions';
 import { claimsIn, isLeaderName, isSelf, leaderRolePattern, mentionsRole, writesRole } from './claims';
 import { checksQuorum } from './guard-operations';

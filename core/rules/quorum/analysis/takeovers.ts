@@ -1,7 +1,6 @@
 /** Takeovers: claims to lead that are made because the leader is silent, or because no better node is visible. */
 
 import { callPathsTo } from '../../../analysis/solver/call-paths';
-import { isOneOf } from '../../../text/one-of';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathOf } from '../../../analysis/values/bindings';
 import { premisesOf } from '../../../analysis/values/control-dependence';
@@ -44,6 +43,7 @@ import {
   tupleItems,
 } from '../../../elixir/ir';
 import { hasAnyEffect } from '../../../libraries/functions';
+import { isOneOf } from '../../../text/one-of';
 import { claimsIn, isClaim, isThisNode, leaderRolePattern, mentionsRole, takesRole } from './claims';
 
 export interface Takeover {

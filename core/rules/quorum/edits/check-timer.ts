@@ -1,7 +1,6 @@
 /** Edits that add a periodic leadership check to a `GenServer`, and handle its other timers that still fire after a role change. */
 
 import { bodiesOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import { isOneOf } from '../../../text/one-of';
 import { timerFunctions } from '../../../analysis/values/known-functions';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import {
@@ -19,6 +18,7 @@ import {
 import { type Call, descendants, type Expr, isAtom, statementsOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { codeOf, elixir, insertAfter, replaceCode } from '../../../lint/edits/code';
 import { addCallbackClause } from '../../../lint/edits/definitions';
+import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
 import { isKey } from '../analysis/step-downs';
 import { bodyAround } from '../analysis/takeovers';

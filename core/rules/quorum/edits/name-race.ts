@@ -1,7 +1,6 @@
 /** The suggestion for leadership that goes to whoever registers a `:global` name first. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { isOneOf } from '../../../text/one-of';
 import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf, textOf } from '../../../elixir/facts';
 import { bothOrders, calledName, type Expr, isAtom, tagOf } from '../../../elixir/ir';
@@ -9,6 +8,7 @@ import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
+import { isOneOf } from '../../../text/one-of';
 import { contains } from '../../../text/positions';
 import { isSelf } from '../analysis/claims';
 import type { NameRace } from '../analysis/name-races';

@@ -1,7 +1,6 @@
 /** Generates the `else` branch for a refused takeover: the same kind of result, with the state unchanged and the timer restarted. */
 
 import { bindingOf, bindingsUsedIn } from '../../../analysis/values/bindings';
-import { isOneOf } from '../../../text/one-of';
 import { definitionsOf, exprsRunBy, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
@@ -10,6 +9,7 @@ import { atomOrTagOf, callsBelow, containsKind, descendants, type Expr, isAtom, 
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
+import { isOneOf } from '../../../text/one-of';
 import type { TextEdit } from '../../../text/positions';
 import { contains } from '../../../text/positions';
 import { isSelf } from '../analysis/claims';

@@ -1,11 +1,11 @@
 /** Classifies the value that an ETS update changes: a counter, a rate or a collection. */
 
 import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
-import { isOneOf } from '../../../text/one-of';
 import { definitionOf, dependenciesOf, dependsOn } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, type FileFacts, onceFor } from '../../../elixir/facts';
 import { calledName, descendants, type Expr, pairsOf } from '../../../elixir/ir';
+import { isOneOf } from '../../../text/one-of';
 
 /** Whether the update multiplies or divides the value read, as a token bucket or an average does: `(now - last) * rate`. */
 export const isRate = (file: FileFacts, { read, write }: LostUpdate): boolean =>

@@ -1,7 +1,6 @@
 /** Recognizes reads and writes of ETS tables, caches, Redis and other key-value stores. */
 
 import { stepsIn } from '../../../analysis/calls/call-graph';
-import { isOneOf } from '../../../text/one-of';
 import { isSumOf, type LostUpdate, type StoreAccesses } from '../../../analysis/stores/lost-updates';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
@@ -10,6 +9,7 @@ import { listOf } from '../../../analysis/values/evaluation/value';
 import { callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, stringValue, tupleItems } from '../../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf, libraryFunctions } from '../../../libraries/functions';
+import { isOneOf } from '../../../text/one-of';
 
 export function etsApi(file: FileFacts): StoreAccesses {
   return callsTo(file, [':ets.lookup/2', ':ets.lookup_element', ':ets.insert/2', ':ets.update_element/3']).flatMap(

@@ -1,7 +1,6 @@
 /** An optimistic write that the function retries on a conflict. */
 
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
-import { isOneOf } from '../../../text/one-of';
 import type { AccessorUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
@@ -17,6 +16,7 @@ import { effectsIn, isBoundTwice, retryOf } from '../../../lint/edits/retries';
 import type { EditClass, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { type Label, labelOf } from '../../../text/labels';
+import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
 
 export interface CompareAndSet extends Label {

@@ -3,7 +3,6 @@
  */
 
 import { callSiteOf, defineCallSearch, findInExpr, libraryOf } from '../../../analysis/calls/call-graph';
-import { isOneOf } from '../../../text/one-of';
 import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
 import { sitesLeadingTo } from '../../../analysis/solver/call-paths';
 import { backingOf, reachesExternalStore } from '../../../analysis/stores/backing';
@@ -20,6 +19,7 @@ import { exprsOf, isKnownBefore, sectionOf, wrapSection } from '../../../lint/ed
 import type { Suggestion } from '../../../lint/rule';
 import { clusterEvidenceOf } from '../../../project/evidence';
 import type { ProjectFacts } from '../../../project/project';
+import { isOneOf } from '../../../text/one-of';
 import { isCounter, isRate } from '../analysis/ets-counters';
 import { hasOtherWriter } from '../analysis/other-writers';
 import { atomicAdviceOf } from '../analysis/stores';

@@ -1,5 +1,4 @@
 import { bindingAt, bindingsUsedIn, boundTo } from '../../../analysis/values/bindings';
-import { isOneOf } from '../../../text/one-of';
 import { branchesOf, calledFunction } from '../../../analysis/values/data-flow';
 import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand, fillTemplate, slot, slotsIn } from '../../../analysis/values/templates';
@@ -8,6 +7,7 @@ import { calledName, children, containsKind, descendants, type Expr, isAtom, onl
 import { replace } from '../../../lint/edits/basic';
 import { assignmentCode, codeOf, codeRangeOf, commentLinesIn, replaceCode } from '../../../lint/edits/code';
 import type { DeferredTail } from '../../../lint/edits/deferred';
+import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
 import type { StateAccess } from './state-requests';
 

@@ -1,7 +1,6 @@
 /** Creates a named table in `Application.start/2`, whose process lives as long as the application. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
-import { isOneOf } from '../../../text/one-of';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { exprsRunBy } from '../../../analysis/values/data-flow';
@@ -13,6 +12,7 @@ import { type Call, callsBelow, descendants, statementsOf } from '../../../elixi
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestFix, withEditPath } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
+import { isOneOf } from '../../../text/one-of';
 import { indentationAt } from '../../../text/positions';
 import { hasTableOption } from '../analysis/stores';
 

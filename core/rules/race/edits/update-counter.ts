@@ -1,7 +1,6 @@
 /** Replaces an ETS lookup, sum and insert with a single `:ets.update_counter`. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
-import { isOneOf } from '../../../text/one-of';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingAt, bindingOf, bindingsUsedOutside, usesOf } from '../../../analysis/values/bindings';
@@ -33,6 +32,7 @@ import { removeUnusedHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import { isKnownBefore, type Section, sectionOf } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
+import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
 import {
   type CounterStep,

@@ -1,7 +1,6 @@
 /** Where a suggestion can handle a failed call, and what it can return then without moving the crash to a caller. */
 
 import { sameFileCallers, someCallPath } from '../../../analysis/solver/call-paths';
-import { isOneOf } from '../../../text/one-of';
 import { usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { capturesOf, exprsRunBy, localCallsOf, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { timerFunctions } from '../../../analysis/values/known-functions';
@@ -46,6 +45,7 @@ import { codeOf, spanOf } from '../../../lint/edits/code';
 import { variableOfPattern } from '../../../lint/edits/names';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
+import { isOneOf } from '../../../text/one-of';
 import type { TextEdit } from '../../../text/positions';
 
 /** `:erpc` was added in OTP 23. */

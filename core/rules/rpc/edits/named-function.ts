@@ -1,7 +1,6 @@
 /** Turns an anonymous function that is sent to another node into module, function and arguments. */
 
 import { bindingsUsedIn, isOnlyUse } from '../../../analysis/values/bindings';
-import { isOneOf } from '../../../text/one-of';
 import { calledFunction, definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
@@ -21,6 +20,7 @@ import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
+import { isOneOf } from '../../../text/one-of';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 
 /** A public function equivalent to an anonymous one. It takes `args` first, then the anonymous function's parameters. */
@@ -116,8 +116,23 @@ function fromForwardingClosure(file: FileFacts, { clauses, range }: Fn): NamedFu
 
 /** Whether `e` contains no calls, and so has the same value on both nodes. */
 const isData = (e: Expr): boolean =>
-  isOneOf(e.kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'variable', 'attribute', 'tuple', 'list', 'pair', 'map', 'field', 'access') &&
-  children(e).every(isData);
+  isOneOf(
+    e.kind,
+    'atom',
+    'alias',
+    'integer',
+    'float',
+    'string',
+    'charlist',
+    'variable',
+    'attribute',
+    'tuple',
+    'list',
+    'pair',
+    'map',
+    'field',
+    'access',
+  ) && children(e).every(isData);
 
 /** Extracts the closure's body into a new public function that takes the captured variables as parameters. */
 function extractClosure(file: FileFacts, fn: Fn): NamedFunction | undefined {

@@ -1,7 +1,6 @@
 /** Detects production Gossip topologies without a secret, which accept any datagram. */
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
-import { isOneOf } from '../../../text/one-of';
 import { entriesOf, isNil, lookUp, textOf } from '../../../analysis/values/evaluation/value';
 import { ancestorPairsOf, type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
@@ -10,6 +9,7 @@ import type { Context } from '../../../lint/rule';
 import { settingOf } from '../../../project/config';
 import { environmentsAt, isInProduction } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
+import { isOneOf } from '../../../text/one-of';
 
 export const isOpenGossip = (file: FileFacts, context: Context, topology: TopologyExpr): boolean =>
   lacksSecret(file, context, topology) && !hasAlternative(file, topology);

@@ -1,11 +1,11 @@
 /** Detects encoded terms that contain a node name. The receiver may not have that atom yet, so `[:safe]` would reject them. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
-import { isOneOf } from '../../../text/one-of';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { withPath } from '../../../analysis/values/flow/parts';
 import { callsTo, type FileFacts } from '../../../elixir/facts';
 import { type Call, calledName, children } from '../../../elixir/ir';
+import { isOneOf } from '../../../text/one-of';
 
 /** Matches calls whose result contains a node name, as pids and references do. */
 const nodeNameCallPattern = /^(?:(?:Kernel|:erlang)\.(?:node|self|make_ref)|Node\.(?:self|list)|:erlang\.nodes)$/;

@@ -1,7 +1,6 @@
 /** Taint analysis for data from outside the cluster: sockets, requests and queues. */
 
 import { defineFlow, type FlowSource } from '../../../analysis/solver/flow';
-import { isOneOf } from '../../../text/one-of';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { behaviourFromParameter } from '../../../analysis/summaries/summary';
 import { parameterAt } from '../../../analysis/values/flow/backward';
@@ -11,6 +10,7 @@ import { calledName, children, type Expr, isVariable, keywordValue } from '../..
 import { functionsWithEffect, hasAnyEffect } from '../../../libraries/functions';
 import { libraries } from '../../../libraries/index';
 import { cookieReads } from '../../../libraries/phoenix';
+import { isOneOf } from '../../../text/one-of';
 
 /** Where the data comes in. `signed` data was verified or decrypted with a key, so nobody without the key wrote it. */
 export type InputSourceKind = 'socket' | 'request' | 'queue' | 'signed';
