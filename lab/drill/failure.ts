@@ -126,21 +126,20 @@ function headlineOf(problem: Problem, subjects: number, written: number, observe
   return `${before.replace(/^the /, 'The ').replace(/\.$/, '')}${named ? `: ${named}` : ''}`;
 }
 
-function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = [] }: Problem, subjects: number, occasion: string): string {
+function sentenceOf(problem: Problem, subjects: number, occasion: string): string {
+  const { kind, subject, module, nodes, dead = [] } = problem;
   const on = nodesText(nodes);
   const many = subjects > 1;
   const isInvariant = subject.startsWith('"') && module === undefined;
-  const name = many ? `${subjects} names${module ? ` of ${module}` : ''}` : subject;
+  const name = namesText(problem, subjects);
   const has = many ? 'have' : 'has';
-  const writes = `${countWithNoun(count, 'acknowledged write')} of ${subject} ${count === 1 ? 'is' : 'are'}`;
-  const application = subject ? `Application ${subject}` : 'The application';
   switch (kind) {
     case 'boot-fails':
-      return `${application} cannot boot on ${on} ${occasion}${module ? `: ${module} fails to start` : ''}.`;
+      return bootFailureSentence(problem, occasion);
     case 'boot-hangs':
       return `The application never finishes starting on ${on} ${occasion}.`;
     case 'application-exits':
-      return `${application} exits on ${on} ${occasion}${module ? `: ${module} exceeds its restart limit` : ', which stops a release'}.`;
+      return applicationExitSentence(problem, occasion);
     case 'stop-hangs':
       return `Graceful shutdown hangs on ${on}: a deploy has to kill the node, and the rest of the cleanup never runs.`;
     case 'no-mesh':
@@ -160,9 +159,7 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
     case 'never-true':
       return `Invariant ${subject} does not become true on ${on} ${occasion}.`;
     case 'no-holder':
-      if (runsOn)
-        return `${name} ${many ? 'are' : 'is'} no longer registered ${occasion}: the ${many ? 'processes keep' : 'process keeps'} running, but calls by name fail.`;
-      return `${name} ${has} no registered process ${occasion}: no node takes over, so calls to ${many ? 'them' : 'it'} fail.`;
+      return noHolderSentence(problem, subjects, occasion);
     case 'no-leader':
       return `No node takes over ${occasion}: ${subject} ${isInvariant ? 'stays false everywhere' : 'is not elected again'}, so its work stops.`;
     case 'runs-nowhere':
@@ -180,12 +177,11 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
     case 'views-differ':
       return `Nodes disagree about ${subject}${many ? ` and ${subjects - 1} more` : ''} ${occasion}, and do not converge.`;
     case 'write-lost':
-      if (dead.length > 0) return `${writes} missing ${occasion}: no running node has ${count === 1 ? 'it' : 'them'}.`;
-      return `${writes} lost ${occasion}: no node has ${count === 1 ? 'it' : 'them'}.`;
+      return lostWritesSentence(problem, occasion);
     case 'write-missing':
-      return `${writes} missing on ${nodesMissingWritesText(nodes)} ${occasion}: the replicas do not converge.`;
+      return `${writesAre(problem, 'acknowledged write')} missing on ${nodesMissingWritesText(nodes)} ${occasion}: the replicas do not converge.`;
     case 'write-duplicated':
-      return `${countWithNoun(count, 'write')} of ${subject} ${count === 1 ? 'is' : 'are'} applied more than once ${occasion}.`;
+      return `${writesAre(problem, 'write')} applied more than once ${occasion}.`;
     case 'state-lost':
       return `State is lost ${occasion}: on ${on}, ${subject} no longer returns what the setup created.`;
     case 'state-unreadable':
@@ -209,6 +205,44 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
     case 'unknown':
       return subject;
   }
+}
+
+/** Returns the registered name, or a count if the problem affects several. */
+function namesText({ subject, module }: Problem, subjects: number): string {
+  if (subjects <= 1) return subject;
+  return `${subjects} names${module ? ` of ${module}` : ''}`;
+}
+
+const applicationText = (name: string): string => (name ? `Application ${name}` : 'The application');
+
+function bootFailureSentence({ subject, module, nodes }: Problem, occasion: string): string {
+  const reason = module ? `: ${module} fails to start` : '';
+  return `${applicationText(subject)} cannot boot on ${nodesText(nodes)} ${occasion}${reason}.`;
+}
+
+function applicationExitSentence({ subject, module, nodes }: Problem, occasion: string): string {
+  const detail = module ? `: ${module} exceeds its restart limit` : ', which stops a release';
+  return `${applicationText(subject)} exits on ${nodesText(nodes)} ${occasion}${detail}.`;
+}
+
+function noHolderSentence(problem: Problem, subjects: number, occasion: string): string {
+  const name = namesText(problem, subjects);
+  const many = subjects > 1;
+  if (problem.runsOn)
+    return `${name} ${many ? 'are' : 'is'} no longer registered ${occasion}: the ${many ? 'processes keep' : 'process keeps'} running, but calls by name fail.`;
+  return `${name} ${many ? 'have' : 'has'} no registered process ${occasion}: no node takes over, so calls to ${many ? 'them' : 'it'} fail.`;
+}
+
+/** Returns the start of a sentence, e.g. "2 writes of Cart.add are". */
+function writesAre({ subject, count = 0 }: Problem, noun: string): string {
+  return `${countWithNoun(count, noun)} of ${subject} ${count === 1 ? 'is' : 'are'}`;
+}
+
+function lostWritesSentence(problem: Problem, occasion: string): string {
+  const { count, dead = [] } = problem;
+  const writes = writesAre(problem, 'acknowledged write');
+  if (dead.length > 0) return `${writes} missing ${occasion}: no running node has ${count === 1 ? 'it' : 'them'}.`;
+  return `${writes} lost ${occasion}: no node has ${count === 1 ? 'it' : 'them'}.`;
 }
 
 /** Returns the drill's actions up to the failure, merged with the related reports. */

@@ -1,6 +1,6 @@
 /** Runs the drill oracles, on a cluster's current state (`problemsNow`) or on its whole timeline (`examine`). */
 import { countWithNoun } from '../../../core/text/words';
-import { consoleLabel, type DrillHistory, type Label, type ScenarioName, type Timeline } from '../../history/drill';
+import { consoleLabel, type DrillEvent, type DrillHistory, type Label, type ScenarioName, type Timeline } from '../../history/drill';
 import { handoverNote, outageProblem, outagesOf } from './availability';
 import { type Baseline, baselineOf } from './baseline';
 import { blindSpotsOf } from './blind-spots';
@@ -16,7 +16,7 @@ import { isBroken, lifecycleProblem } from './lifecycle';
 import { namesOracle, subjectOf } from './names';
 import { noLongerWorks } from './no-longer-works';
 import { observedValueOracle } from './observed';
-import { partitionsOf } from './partitions';
+import { type Partition, partitionsOf } from './partitions';
 import type { LookOracle, OracleContext, Problem } from './problem';
 import { stateResetOracle } from './reset';
 import { scriptProblem, vacancyNotes } from './script';
@@ -112,113 +112,202 @@ export interface Examination {
   readonly unchecked: ReadonlySet<number>;
 }
 
+type EventOf<Type extends DrillEvent['type']> = Extract<DrillEvent, { type: Type }>;
+
+/** The facts about a whole timeline, and the results that accumulate while `examine` replays it. */
+interface Examiner {
+  readonly history: DrillHistory;
+  readonly timeline: Timeline;
+  readonly partitions: readonly Partition[];
+  readonly unsettledWaits: readonly EventOf<'judged'>[];
+  readonly firstScenario: ScenarioName;
+  readonly firstCallAt: number;
+  readonly isScriptFinished: boolean;
+  readonly sightings: Map<string, DetectedProblem>;
+  readonly notes: { scenario: ScenarioName; text: string }[];
+  readonly noted: Set<string>;
+  readonly claims: Claims;
+  readonly lost: Set<number>;
+  readonly duplicated: Set<number>;
+  /** The stopped nodes that will restart with their files. */
+  readonly down: Set<Label>;
+  /** The writes that no running node has while others are down, and the key of their sighting. */
+  absent: { readonly key: string; readonly values: readonly number[] } | undefined;
+  /** The values that were read back since the last fault. */
+  found: readonly number[];
+  /** The problems at each look in the second half of a wait that did not settle. */
+  looks: (readonly Problem[])[];
+}
+
+/** The context of one replayed event. `sight` and `note` record each key once per scenario. */
+interface ReplayStep {
+  readonly moment: OracleContext;
+  readonly scenario: ScenarioName;
+  readonly at: number;
+  sight(problem: Problem | undefined, lasting?: boolean): void;
+  note(key: string, text: string): void;
+}
+
 export function examine(history: DrillHistory, timeline: Timeline, baseline: Baseline = baselineOf(history)): Examination {
-  const { events } = timeline;
-  const sightings = new Map<string, DetectedProblem>();
-  const notes: { scenario: ScenarioName; text: string }[] = [];
-  const lost = new Set<number>();
-  const duplicated = new Set<number>();
-  const claims: Claims = new Map();
-  // Skip partitions recorded by older releases (no `tickMs`), so that their histories keep the same verdict and notes.
-  const partitions = partitionsOf(timeline).filter(({ tickMs }) => tickMs !== undefined);
-  const noted = new Set<string>();
-  const unsettled = events.flatMap((event) => (event.type === 'judged' && !event.settled ? [event] : []));
-  const first = events.find((event) => event.type === 'scenario')?.scenario ?? history.drill.scenarios[0] ?? 'boot';
-  const firstCallAt = events.find((event) => event.type === 'script-call')?.since ?? Infinity;
-  const isScriptFinished = events.some((event) => event.type === 'script-end' && event.outcome === 'finished');
-  /** The stopped nodes that will restart with their files. `absent` tracks the writes that no running node has in the meantime. */
-  const down = new Set<Label>();
-  let absent: { readonly key: string; readonly values: readonly number[] } | undefined;
-  let found: readonly number[] = [];
-  let looks: (readonly Problem[])[] = [];
-
+  const examiner = createExaminer(history, timeline);
   for (const [event, state] of replay(timeline)) {
-    const moment = { history, baseline, state };
-    const scenario = state.scenario ?? first;
-    const sight = (problem: Problem | undefined, lasting = false) => {
-      const key = `${scenario} ${problem?.key}`;
-      if (problem && !sightings.has(key)) sightings.set(key, { problem, at: event.at, scenario, fault: state.fault, lasting });
-    };
-    const note = (key: string, text: string) => {
-      if (!noted.has(`${scenario} ${key}`)) notes.push({ scenario, text });
-      noted.add(`${scenario} ${key}`);
-    };
-
-    if (event === state.fault) found = [];
-    if (event.type === 'node' && event.node !== consoleLabel && scenario !== 'replace') {
-      if (event.state === 'stopped' || event.state === 'killed') down.add(event.node);
-      if (event.state === 'up') down.delete(event.node);
-    }
-    if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event)), baseline));
-    if (event.type === 'report' && event.report.kind === 'crash') {
-      const crash = crashProblem(moment, event.node, event.report);
-      // A crash in a script before any fault is only a note: the control runs no script, so the calls might crash a single node too.
-      if (crash && !state.fault && event.at >= firstCallAt) note(crash.key, `Before any fault, ${crash.details[0]}`);
-      else sight(crash);
-    }
-    if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
-    if (event.type === 'script-end') sight(scriptProblem(history, event));
-    if (event.type === 'scenario-end' && isScriptFinished) for (const text of vacancyNotes(moment)) note(text, text);
-    if (
-      event.type === 'disagreement' &&
-      !noted.has(`read ${event.call}`) &&
-      exclusiveReadRecords(history, state, event.call).length === 0
-    ) {
-      noted.add(`read ${event.call}`);
-      note(
-        `read ${event.call}`,
-        `The nodes answer ${calledFunctionName(history.drill.calls?.[event.call]?.text ?? '')} differently. If they must agree, use --observe.`,
-      );
-    }
-    if (event.type === 'look') {
-      for (const problem of brokenInvariants(moment)) sight(problem);
-      const allowed = [...confirmedOverlaps(moment, claims)].flatMap(([key, pids]) => {
-        const problem = forbiddenOverlap(moment, key, pids);
-        const record = state.names.get(key);
-        sight(problem && withDetectionWindow(problem, key, event.at, partitions));
-        return problem || !record || state.links.state === 'open' ? [] : [{ subject: subjectOf(record), nodes: pids.map(nodeOf) }];
-      });
-      if (allowed.length > 0) {
-        const nodes = [...new Set(allowed.flatMap(({ nodes }) => nodes))].sort();
-        const subjects = allowed.map(({ subject }) => subject);
-        note('overlap', `While the nodes were apart, ${listOf(subjects, 3)} had more than one holder, on ${nodesText(nodes)}.`);
-      }
-      if (unsettled.some(({ since, at }) => event.at >= (since + at) / 2 && event.at <= at)) looks.push(problemsAt(moment));
-    }
-    if (event.type === 'judged') {
-      const lasting = event.settled ? [] : lastingProblems(looks.length > 0 ? looks : [problemsAt(moment)]);
-      for (const problem of lasting) sight(withDownNodesCaveat(problem, down), true);
-      if (!event.settled && lasting.length === 0) sight(neverSettledProblem(looks.at(-1) ?? []));
-      for (const text of deadNodeNotes(moment).slice(0, 1)) note('dead-node', text);
-      const has = (kind: Problem['kind']) => lasting.some((problem) => problem.kind === kind);
-      const check = checkWrites(state);
-      found = check?.found ?? [];
-      const earlier = absent && down.size === 0 ? sightings.get(absent.key) : undefined;
-      if (absent && earlier) {
-        const stored = new Set(found);
-        const still = lasting.find(({ kind }) => kind === 'write-lost');
-        for (const value of absent.values) if (stored.has(value)) lost.delete(value);
-        if (absent.values.every((value) => stored.has(value))) {
-          sightings.delete(absent.key);
-          const away = nodesText(earlier.problem.dead ?? []);
-          note(
-            `absent ${away}`,
-            `${countWithNoun(absent.values.length, 'acknowledged write')} could not be read until ${away} had restarted.`,
-          );
-          sight(still, true);
-          absent = undefined;
-        } else if (still) {
-          sightings.set(absent.key, { ...earlier, problem: still, at: event.at });
-          absent = undefined;
-        }
-      }
-      if (check && has('write-lost') && down.size > 0) absent = { key: `${scenario} write-lost`, values: check.lost };
-      if (check && has('write-lost')) for (const value of check.lost) lost.add(value);
-      if (check && has('write-missing')) for (const value of valuesIn(check.missing)) lost.add(value);
-      if (check && has('write-duplicated')) for (const value of valuesIn(check.duplicated)) duplicated.add(value);
-      looks = [];
-    }
+    if (event === state.fault) examiner.found = [];
+    examineEvent(examiner, replayStep(examiner, { history, baseline, state }, event.at), event);
   }
+  examinePartitions(examiner);
+  examineOutages(examiner);
+
+  const { events } = timeline;
+  const { sightings, notes, found, lost, duplicated } = examiner;
+  const checked = new Set([...found, ...lost]);
+  const acknowledged = events.flatMap((event) => (event.type === 'write' && event.outcome === 'acknowledged' ? [event.value] : []));
+  const unchecked = new Set(acknowledged.filter((value) => !checked.has(value)));
+  return { sightings: [...sightings.values()], notes, lost, duplicated, unchecked };
+}
+
+function createExaminer(history: DrillHistory, timeline: Timeline): Examiner {
+  const { events } = timeline;
+  return {
+    history,
+    timeline,
+    // Skip partitions recorded by older releases (no `tickMs`), so that their histories keep the same verdict and notes.
+    partitions: partitionsOf(timeline).filter(({ tickMs }) => tickMs !== undefined),
+    unsettledWaits: events.flatMap((event) => (event.type === 'judged' && !event.settled ? [event] : [])),
+    firstScenario: events.find((event) => event.type === 'scenario')?.scenario ?? history.drill.scenarios[0] ?? 'boot',
+    firstCallAt: events.find((event) => event.type === 'script-call')?.since ?? Infinity,
+    isScriptFinished: events.some((event) => event.type === 'script-end' && event.outcome === 'finished'),
+    sightings: new Map(),
+    notes: [],
+    noted: new Set(),
+    claims: new Map(),
+    lost: new Set(),
+    duplicated: new Set(),
+    down: new Set(),
+    absent: undefined,
+    found: [],
+    looks: [],
+  };
+}
+
+function replayStep({ firstScenario, sightings, notes, noted }: Examiner, moment: OracleContext, at: number): ReplayStep {
+  const { state } = moment;
+  const scenario = state.scenario ?? firstScenario;
+  const sight = (problem: Problem | undefined, lasting = false) => {
+    const key = `${scenario} ${problem?.key}`;
+    if (problem && !sightings.has(key)) sightings.set(key, { problem, at, scenario, fault: state.fault, lasting });
+  };
+  const note = (key: string, text: string) => {
+    if (!noted.has(`${scenario} ${key}`)) notes.push({ scenario, text });
+    noted.add(`${scenario} ${key}`);
+  };
+  return { moment, scenario, at, sight, note };
+}
+
+function examineEvent(examiner: Examiner, step: ReplayStep, event: DrillEvent): void {
+  if (event.type === 'node') examineNode(examiner, step, event);
+  if (event.type === 'report') examineReport(examiner, step, event);
+  if (event.type === 'script-end') step.sight(scriptProblem(examiner.history, event));
+  if (event.type === 'scenario-end' && examiner.isScriptFinished) for (const text of vacancyNotes(step.moment)) step.note(text, text);
+  if (event.type === 'disagreement') noteDisagreement(examiner, step, event);
+  if (event.type === 'look') examineLook(examiner, step, event);
+  if (event.type === 'judged') examineJudgement(examiner, step, event);
+}
+
+function examineNode({ timeline: { events }, down }: Examiner, { moment, scenario, sight }: ReplayStep, event: EventOf<'node'>): void {
+  if (event.node !== consoleLabel && scenario !== 'replace') {
+    if (event.state === 'stopped' || event.state === 'killed') down.add(event.node);
+    if (event.state === 'up') down.delete(event.node);
+  }
+  if (isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event)), moment.baseline));
+}
+
+function examineReport({ firstCallAt }: Examiner, { moment, sight, note }: ReplayStep, event: EventOf<'report'>): void {
+  if (event.report.kind === 'crash') {
+    const crash = crashProblem(moment, event.node, event.report);
+    // A crash in a script before any fault is only a note: the control runs no script, so the calls might crash a single node too.
+    if (crash && !moment.state.fault && event.at >= firstCallAt) note(crash.key, `Before any fault, ${crash.details[0]}`);
+    else sight(crash);
+  }
+  if (event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
+}
+
+/** Notes a read that the nodes answer differently, once for the whole timeline. */
+function noteDisagreement({ history, noted }: Examiner, { moment, note }: ReplayStep, { call }: EventOf<'disagreement'>): void {
+  const key = `read ${call}`;
+  if (noted.has(key) || exclusiveReadRecords(history, moment.state, call).length > 0) return;
+  noted.add(key);
+  const name = calledFunctionName(history.drill.calls?.[call]?.text ?? '');
+  note(key, `The nodes answer ${name} differently. If they must agree, use --observe.`);
+}
+
+function examineLook(
+  { claims, partitions, unsettledWaits, looks }: Examiner,
+  { moment, sight, note }: ReplayStep,
+  event: EventOf<'look'>,
+): void {
+  const { state } = moment;
+  for (const problem of brokenInvariants(moment)) sight(problem);
+  const allowed = [...confirmedOverlaps(moment, claims)].flatMap(([key, pids]) => {
+    const problem = forbiddenOverlap(moment, key, pids);
+    const record = state.names.get(key);
+    sight(problem && withDetectionWindow(problem, key, event.at, partitions));
+    return problem || !record || state.links.state === 'open' ? [] : [{ subject: subjectOf(record), nodes: pids.map(nodeOf) }];
+  });
+  if (allowed.length > 0) {
+    const nodes = [...new Set(allowed.flatMap(({ nodes }) => nodes))].sort();
+    const subjects = allowed.map(({ subject }) => subject);
+    note('overlap', `While the nodes were apart, ${listOf(subjects, 3)} had more than one holder, on ${nodesText(nodes)}.`);
+  }
+  if (unsettledWaits.some(({ since, at }) => event.at >= (since + at) / 2 && event.at <= at)) looks.push(problemsAt(moment));
+}
+
+/** Records the problems that remain at the end of a wait for the cluster to settle. */
+function examineJudgement(examiner: Examiner, step: ReplayStep, event: EventOf<'judged'>): void {
+  const { looks, down } = examiner;
+  const { moment, sight, note } = step;
+  let lasting: readonly Problem[] = [];
+  if (!event.settled) lasting = lastingProblems(looks.length > 0 ? looks : [problemsAt(moment)]);
+  for (const problem of lasting) sight(withDownNodesCaveat(problem, down), true);
+  if (!event.settled && lasting.length === 0) sight(neverSettledProblem(looks.at(-1) ?? []));
+  for (const text of deadNodeNotes(moment).slice(0, 1)) note('dead-node', text);
+  examineWrites(examiner, step, lasting);
+  examiner.looks = [];
+}
+
+function examineWrites(examiner: Examiner, step: ReplayStep, lasting: readonly Problem[]): void {
+  const { down, lost, duplicated } = examiner;
+  const check = checkWrites(step.moment.state);
+  examiner.found = check?.found ?? [];
+  if (down.size === 0) recheckAbsentWrites(examiner, step, lasting);
+  if (!check) return;
+  const has = (kind: Problem['kind']) => lasting.some((problem) => problem.kind === kind);
+  if (has('write-lost') && down.size > 0) examiner.absent = { key: `${step.scenario} write-lost`, values: check.lost };
+  if (has('write-lost')) for (const value of check.lost) lost.add(value);
+  if (has('write-missing')) for (const value of valuesIn(check.missing)) lost.add(value);
+  if (has('write-duplicated')) for (const value of valuesIn(check.duplicated)) duplicated.add(value);
+}
+
+/** Withdraws or confirms a write loss that was sighted while nodes were down, now that they have restarted. */
+function recheckAbsentWrites(examiner: Examiner, { at, sight, note }: ReplayStep, lasting: readonly Problem[]): void {
+  const { absent, sightings, found, lost } = examiner;
+  const earlier = absent && sightings.get(absent.key);
+  if (!absent || !earlier) return;
+  const stored = new Set(found);
+  const still = lasting.find(({ kind }) => kind === 'write-lost');
+  for (const value of absent.values) if (stored.has(value)) lost.delete(value);
+  if (absent.values.every((value) => stored.has(value))) {
+    sightings.delete(absent.key);
+    const away = nodesText(earlier.problem.dead ?? []);
+    note(`absent ${away}`, `${countWithNoun(absent.values.length, 'acknowledged write')} could not be read until ${away} had restarted.`);
+    sight(still, true);
+    examiner.absent = undefined;
+  } else if (still) {
+    sightings.set(absent.key, { ...earlier, problem: still, at });
+    examiner.absent = undefined;
+  }
+}
+
+function examinePartitions({ history, partitions, sightings, notes }: Examiner): void {
   for (const partition of partitions) {
     const { scenario, lastNoticedAt: at } = partition;
     notes.push(...largerSideNotes(history, partition).map((text) => ({ scenario, text })));
@@ -229,9 +318,12 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
       else notes.push({ scenario, text });
     }
   }
+}
+
+function examineOutages({ history, timeline, firstScenario, sightings, notes }: Examiner): void {
   const outages = outagesOf(history, timeline);
-  for (const scenario of new Set(outages.map(({ period }) => period.scenario ?? first))) {
-    const own = outages.filter(({ period }) => (period.scenario ?? first) === scenario);
+  for (const scenario of new Set(outages.map(({ period }) => period.scenario ?? firstScenario))) {
+    const own = outages.filter(({ period }) => (period.scenario ?? firstScenario) === scenario);
     const failures = own.filter(({ isFailure }) => isFailure);
     // Report only the first outage of each kind, since a deploy repeats it for every node.
     for (const outage of failures.filter((each) => each === failures.find(({ period }) => period.kind === each.period.kind))) {
@@ -240,10 +332,6 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     }
     if (failures.length === 0) notes.push({ scenario, text: handoverNote(own) });
   }
-  const checked = new Set([...found, ...lost]);
-  const acknowledged = events.flatMap((event) => (event.type === 'write' && event.outcome === 'acknowledged' ? [event.value] : []));
-  const unchecked = new Set(acknowledged.filter((value) => !checked.has(value)));
-  return { sightings: [...sightings.values()], notes, lost, duplicated, unchecked };
 }
 
 /**
