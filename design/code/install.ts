@@ -52,51 +52,90 @@ export function install(general: Recipe, project: ProjectFacts, app: string, wri
   if (first?.[0].startsWith('lib/')) draft.create(write(first[0]), write(first[1]), first[2]);
   const recipe = general.adapt?.(general, target) ?? general;
 
-  const uses = (name: RegExp) => recipe.pieces.some(([, template]) => name.test(template));
-  const usesRepo = recipe.needs.includes('oban') || uses(/\bMyApp\.Repo\b/);
-  const usesPubSub = uses(/\bMyApp\.PubSub\b/);
-  const isKnown = project.files.has('mix.exs');
-  // A generated repo that nothing starts does not count: an earlier run created its file but skipped the edits.
-  const hasOwnRepo = project.repo !== undefined && (starts('MyApp.Repo') || draft.read(`lib/${app}/repo.ex`) !== write(repoModule));
-  const lacksRepo = usesRepo && isKnown && !hasOwnRepo && (project.database ?? 'PostgreSQL') === 'PostgreSQL';
-  const lacksPubSub = usesPubSub && isKnown && !starts(pubsubChild) && !(isInUmbrella(project) && project.pubsub !== undefined);
-
+  const services = servicesFor(recipe, target);
+  const { usesRepo, usesPubSub, lacksRepo } = services;
   const configuration = [...recipe.pieces, ...(lacksRepo ? repoSettings : [])].flatMap((piece) => addPiece(piece, target));
   if (lacksRepo && project.repo === undefined) draft.create(`lib/${app}/repo.ex`, write(repoModule), 'The repo.');
-  const lacksDriver = (project.database ?? 'PostgreSQL') === 'PostgreSQL' && project.locked?.postgrex === undefined;
-  // Postgrex encodes JSON with Jason unless it is given another library, and does not depend on it. Phoenix's generator lists it.
-  const storesJson = recipe.needs.includes('oban') || uses(/, :map\b|\bjsonb\b/);
-  const hasJson =
-    project.dependencies.includes('phoenix') || project.locked?.jason !== undefined || settings.find('postgrex', 'json_library').length > 0;
-  const needs = [
-    ...recipe.needs,
-    ...(usesRepo ? ['ecto_sql', ...(lacksDriver ? ['postgrex'] : [])] : []),
-    ...(isKnown && storesJson && !hasJson && (project.database ?? 'PostgreSQL') === 'PostgreSQL' ? ['jason'] : []),
-    ...(usesPubSub ? ['phoenix_pubsub'] : []),
-  ];
-  const children = [...(lacksRepo ? ['MyApp.Repo'] : []), ...(lacksPubSub ? [pubsubChild] : []), ...(recipe.children ?? [])];
+  const needs = packagesFor(recipe, services, target);
+  const children = childrenFor(recipe, services);
   const unstarted = children.filter((child) => !starts(child));
   if (children.length > 0 || ((usesRepo || usesPubSub) && paths.length > 0)) addChildren(children, paths[0], target);
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
   for (const name of recipe.applications ?? []) addApplication(name, draft);
 
-  const note = (text: string) => draft.notes.push(write(text));
-  if (usesPubSub && !isKnown) note(`The code needs \`${pubsubChild}\` in the supervision tree, as a Phoenix application has it.`);
-  if (usesRepo && isKnown && !lacksRepo && !starts('MyApp.Repo') && !(isInUmbrella(project) && hasOwnRepo))
-    note('The code needs the Ecto repo `MyApp.Repo`, which was not found in the supervision tree. Make sure that it starts first.');
+  addNotes(recipe, services, children, target);
+  return { files: draft.files, children: unstarted.map(write), dependencies, configuration, notes: [...new Set(draft.notes)] };
+}
+
+const mentions = ({ pieces }: Recipe, pattern: RegExp): boolean => pieces.some(([, template]) => pattern.test(template));
+const hasMixFile = ({ files }: ProjectFacts): boolean => files.has('mix.exs');
+const isOnPostgres = ({ database }: ProjectFacts): boolean => (database ?? 'PostgreSQL') === 'PostgreSQL';
+
+/** Whether a recipe uses the repo and the PubSub, and whether they must be added to the project. */
+interface Services {
+  readonly usesRepo: boolean;
+  readonly usesPubSub: boolean;
+  readonly hasOwnRepo: boolean;
+  readonly lacksRepo: boolean;
+  readonly lacksPubSub: boolean;
+}
+
+function servicesFor(recipe: Recipe, { project, app, draft, starts, write }: InstallTarget): Services {
+  const usesRepo = recipe.needs.includes('oban') || mentions(recipe, /\bMyApp\.Repo\b/);
+  const usesPubSub = mentions(recipe, /\bMyApp\.PubSub\b/);
+  // A generated repo that nothing starts does not count: an earlier run created its file but skipped the edits.
+  const hasOwnRepo = project.repo !== undefined && (starts('MyApp.Repo') || draft.read(`lib/${app}/repo.ex`) !== write(repoModule));
+  const lacksRepo = usesRepo && hasMixFile(project) && !hasOwnRepo && isOnPostgres(project);
+  const lacksPubSub = usesPubSub && hasMixFile(project) && !starts(pubsubChild) && !(isInUmbrella(project) && project.pubsub !== undefined);
+  return { usesRepo, usesPubSub, hasOwnRepo, lacksRepo, lacksPubSub };
+}
+
+function packagesFor(recipe: Recipe, { usesRepo, usesPubSub }: Services, { project, settings }: InstallTarget): Recipe['needs'] {
+  const lacksDriver = isOnPostgres(project) && project.locked?.postgrex === undefined;
+  // Postgrex encodes JSON with Jason unless it is given another library, and does not depend on it. Phoenix's generator lists it.
+  const storesJson = recipe.needs.includes('oban') || mentions(recipe, /, :map\b|\bjsonb\b/);
+  const hasJson =
+    project.dependencies.includes('phoenix') || project.locked?.jason !== undefined || settings.find('postgrex', 'json_library').length > 0;
+  return [
+    ...recipe.needs,
+    ...(usesRepo ? ['ecto_sql'] : []),
+    ...(usesRepo && lacksDriver ? ['postgrex'] : []),
+    ...(hasMixFile(project) && storesJson && !hasJson && isOnPostgres(project) ? ['jason'] : []),
+    ...(usesPubSub ? ['phoenix_pubsub'] : []),
+  ];
+}
+
+function childrenFor(recipe: Recipe, { lacksRepo, lacksPubSub }: Services): readonly string[] {
+  return [...(lacksRepo ? ['MyApp.Repo'] : []), ...(lacksPubSub ? [pubsubChild] : []), ...(recipe.children ?? [])];
+}
+
+function serviceNotes({ usesRepo, usesPubSub, hasOwnRepo, lacksRepo }: Services, { project, starts }: InstallTarget): readonly string[] {
+  const notes: string[] = [];
+  if (usesPubSub && !hasMixFile(project))
+    notes.push(`The code needs \`${pubsubChild}\` in the supervision tree, as a Phoenix application has it.`);
+  if (usesRepo && hasMixFile(project) && !lacksRepo && !starts('MyApp.Repo') && !(isInUmbrella(project) && hasOwnRepo))
+    notes.push('The code needs the Ecto repo `MyApp.Repo`, which was not found in the supervision tree. Make sure that it starts first.');
   if (lacksRepo)
-    note(
+    notes.push(
       '`MyApp.Repo` is new: it needs PostgreSQL on localhost, and `DATABASE_URL` in production. Run `mix ecto.create`, also with `MIX_ENV=test`.',
     );
+  return notes;
+}
+
+/** Adds a note for each step that is left to the user. */
+function addNotes(recipe: Recipe, services: Services, children: readonly string[], target: InstallTarget): void {
+  const { project, draft, write } = target;
+  const { lacksRepo } = services;
+  const note = (text: string) => draft.notes.push(write(text));
+  for (const text of serviceNotes(services, target)) note(text);
   if (draft.files.some(({ path }) => path.includes('/migrations/')))
     note(`Run \`mix ecto.migrate\` before the application starts${lacksRepo ? ', also with `MIX_ENV=test`' : ''}.`);
   if (children.some((child) => child.includes('{Agent, fn -> :the_work end}')))
     note('Replace `{Agent, fn -> :the_work end}` in the supervision tree with your own child.');
   const advice = recipe.pieces.some(([path]) => path === drillPath) && ignoreFilterAdviceFor(draft.read('mix.exs') ?? '', 'drill');
-  if (advice && isKnown)
+  if (advice && hasMixFile(project))
     note(`On Elixir 1.19 and later, add \`${ignoreFilter}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`);
   for (const text of recipe.notes ?? []) note(text);
-  return { files: draft.files, children: unstarted.map(write), dependencies, configuration, notes: [...new Set(draft.notes)] };
 }
 
 /** Another application of the umbrella may start the repo and the PubSub. */

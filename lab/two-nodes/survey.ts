@@ -4,13 +4,18 @@ import type { Crossing } from '../oracles/steps/crossings';
 import { isServed, type StoreUsage, siteOf } from '../oracles/steps/usage';
 import { isInShard } from '../shard';
 import { type Attempt, attemptsFor, routeOf, servedStepCount } from './attempts';
-import { type Cause, examine } from './examine';
+import { type Cause, examine, type Outcome } from './examine';
 import type { StoreResult, TestDrillOptions, TestWithReason } from './result';
 
 const severities = ['error', 'warning', 'info'];
 
 /** After this many inconclusive tests for one pair of write and read sites, further tests of that pair are skipped. */
 const maxInconclusiveTests = 3;
+
+type ConclusiveOutcome = Exclude<Outcome, { inconclusive: string }>;
+type RunTrial = (test: Test, placement: Placement) => Promise<Trial>;
+
+const pairOf = ({ write, read }: Crossing): string => `${siteOf(write)} ${siteOf(read)}`;
 
 export class StoreSurvey {
   /** The confirmed causes, keyed by `keyOf`. */
@@ -60,41 +65,57 @@ export class StoreSurvey {
     return !isInShard(crossing.write.store, this.options.shard) || (known !== undefined && this.rankOf(known) <= this.rankOf(crossing));
   }
 
-  async run(trial: (test: Test, placement: Placement) => Promise<Trial>): Promise<void> {
-    const pairOf = ({ write, read }: Crossing) => `${siteOf(write)} ${siteOf(read)}`;
+  async run(trial: RunTrial): Promise<void> {
     for (const { run, attempts } of this.#plan) {
-      const { test, spoiled } = run;
-      this.options.onTest?.(test, this.#plan.length - this.left, this.#plan.length);
-      for (const { placement, crossings } of attempts) {
-        const open = crossings.filter((crossing) => !this.#isKnown(crossing));
-        if (open.length === 0) continue;
-        const isVain = open.every((crossing) => (this.#vain.get(pairOf(crossing)) ?? 0) >= maxInconclusiveTests);
-        const obstacle = spoiled ?? (isVain ? `${maxInconclusiveTests} tests like it proved nothing` : undefined);
-        if (!obstacle) this.tried.add(test.id);
-        const outcome = obstacle
-          ? { inconclusive: obstacle }
-          : await examine((wanted) => trial(test, wanted), placement, this.usage, {
-              isKnown: (crossing) => this.#isKnown(crossing),
-              isDoubted: (crossing) => this.#isKnown(crossing) || this.#doubts.has(crossing.write.store),
-            });
-        if ('inconclusive' in outcome) {
-          this.inconclusive.set(test.id, { ...test, reason: outcome.inconclusive });
-          for (const crossing of open) {
-            if (!isVain) this.#doubts.set(crossing.write.store, `the test at ${test.path}:${test.line} proves nothing`);
-            if (!obstacle) this.#vain.set(pairOf(crossing), (this.#vain.get(pairOf(crossing)) ?? 0) + 1);
-          }
-          break;
-        }
-        for (const { write, read } of outcome.unnoticed ?? [])
-          this.#doubts.set(
-            write.store,
-            `${routeOf(read.step)} misses what ${routeOf(write.step)} wrote ${placement.onB ? 'on the other node' : 'before a deploy'}, and no test fails on that`,
-          );
-        for (const store of outcome.crossed) this.#crossed.add(store);
-        for (const cause of outcome.causes) if (!this.#isKnown(cause)) this.causes.set(this.keyOf(cause), cause);
-      }
+      this.options.onTest?.(run.test, this.#plan.length - this.left, this.#plan.length);
+      await this.#runAttempts(run, attempts, trial);
       this.left--;
     }
+  }
+
+  /** Runs a test in each placement that may reveal a new cause, and stops at the first inconclusive one. */
+  async #runAttempts({ test, spoiled }: TestRun, attempts: readonly Attempt[], trial: RunTrial): Promise<void> {
+    for (const { placement, crossings } of attempts) {
+      const open = crossings.filter((crossing) => !this.#isKnown(crossing));
+      if (open.length === 0) continue;
+      const isVain = open.every((crossing) => (this.#vain.get(pairOf(crossing)) ?? 0) >= maxInconclusiveTests);
+      const doubted = isVain ? [] : open;
+      const obstacle = spoiled ?? (isVain ? `${maxInconclusiveTests} tests like it proved nothing` : undefined);
+      if (obstacle) {
+        this.#recordInconclusive(test, obstacle, doubted);
+        return;
+      }
+      this.tried.add(test.id);
+      const outcome = await examine((wanted) => trial(test, wanted), placement, this.usage, {
+        isKnown: (crossing) => this.#isKnown(crossing),
+        isDoubted: (crossing) => this.#isKnown(crossing) || this.#doubts.has(crossing.write.store),
+      });
+      if ('inconclusive' in outcome) {
+        this.#recordInconclusive(test, outcome.inconclusive, doubted);
+        this.#countInconclusiveTest(open);
+        return;
+      }
+      this.#recordOutcome(outcome, placement);
+    }
+  }
+
+  #recordInconclusive(test: Test, reason: string, doubted: readonly Crossing[]): void {
+    this.inconclusive.set(test.id, { ...test, reason });
+    for (const crossing of doubted) this.#doubts.set(crossing.write.store, `the test at ${test.path}:${test.line} proves nothing`);
+  }
+
+  #countInconclusiveTest(crossings: readonly Crossing[]): void {
+    for (const crossing of crossings) this.#vain.set(pairOf(crossing), (this.#vain.get(pairOf(crossing)) ?? 0) + 1);
+  }
+
+  #recordOutcome(outcome: ConclusiveOutcome, placement: Placement): void {
+    for (const { write, read } of outcome.unnoticed ?? [])
+      this.#doubts.set(
+        write.store,
+        `${routeOf(read.step)} misses what ${routeOf(write.step)} wrote ${placement.onB ? 'on the other node' : 'before a deploy'}, and no test fails on that`,
+      );
+    for (const store of outcome.crossed) this.#crossed.add(store);
+    for (const cause of outcome.causes) if (!this.#isKnown(cause)) this.causes.set(this.keyOf(cause), cause);
   }
 
   stores(): readonly StoreResult[] {

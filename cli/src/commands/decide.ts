@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { escapeMarkdown } from '../../../core/text/markdown';
+import type { ProjectFacts } from '../../../design/code/types';
 import { irrelevantAnswers, isUndecided } from '../../../design/decide/decide';
 import { contradictionsIn } from '../../../design/decide/format1/contradictions';
 import type { Format1 } from '../../../design/decide/format1/read';
@@ -17,7 +18,7 @@ import { reopen } from '../../../design/show/reopen';
 import { codeForSelection, type Report, reportJson, titleOf } from '../../../design/show/report';
 import { planSaveAll, planSaveOne } from '../../../design/show/saved';
 import { type GivenAnswers, loadAnswers } from '../design/answers-file';
-import { knowledgeBaseOf, writeFlag } from '../design/knowledge-base';
+import { type KnowledgeBase, knowledgeBaseOf, writeFlag } from '../design/knowledge-base';
 import { mixProjectAt } from '../design/mix-project';
 import { askDecision } from '../design/prompts';
 import { writeCode } from '../design/write-code';
@@ -80,15 +81,7 @@ Exit status: 0 success; 2 error.
 export const decide = defineCommand({ summary: 'choose between consistency and availability for a component', help, flags, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
-  const [extra] = parsed.positionals;
-  if (extra !== undefined)
-    throw new Failure(`\`netsplit decide\` takes no arguments, got \`${extra}\`. To select a use case, use \`--kind ${extra}\`.`);
-  const chosenFormat = parsed.has('format') ? formatOf(parsed, formatNames, 'text') : undefined;
-  const knowledgeBase = knowledgeBaseOf(parsed, host);
-  const directory = parsed.value('code');
-  requireCompanionFlag(parsed, 'apply', ['code']);
-  const root = readProjectRoot(parsed, host);
-  const named = readNameFlag(parsed);
+  const { chosenFormat, knowledgeBase, directory, root, named } = readFlags(parsed, host);
   const project = await mixProjectAt(root);
   const given = readGivenAnswers(parsed, host);
   const set = readSetFlags(parsed);
@@ -100,37 +93,81 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [first, ...others] = reports;
   if (!first) throw new Failure('the answers contain no component to decide on.');
   const design = given?.design;
-  for (const { first: one, second: other, why } of design ? contradictionsIn(design) : [])
-    host.note(`\`${one.path}: ${one.value}\` contradicts \`${other.path}: ${other.value}\`. ${why}`);
-  for (const { notice } of reports) if (notice !== undefined) host.note(printableLines(notice));
-  if (directory !== undefined && reports.some(({ verbatim }) => verbatim !== undefined))
-    throw new Failure('there is no code for the saved option. Decide again with `--kind` and `--name`, or pick another with `--option`.');
-  if (knowledgeBase) {
-    const text = knowledgeBase.read();
-    const { section, replaced } = design ? planSaveAll([first, ...others], text) : planSaveOne(first, text, project);
-    knowledgeBase.write(section);
-    for (const sentence of replaced) host.note(printableLines(`the decision has changed. It replaces: ${sentence}`));
-  }
-  const format = chosenFormat ?? (design || given?.choices ? 'markdown' : 'text');
-  if (chosenFormat || !knowledgeBase)
-    host.stdout.write(design ? renderFormat1Design(design, reports, format, host) : renderDecision(first, format, host));
-  for (const { situation, next } of given && !knowledgeBase ? reports.map(({ decision }) => decision) : [])
-    if (next)
-      host.note(`the recommendation${design ? ` for “${titleOf(situation)}”` : ''} may change if you answer \`${next.id}\`: ${next.text}`);
-  for (const id of given && !design && !given.choices ? given.situations.flatMap((one) => irrelevantAnswers({ ...one, ...set })) : [])
-    host.note(`the answer \`${id}\` has no effect on this recommendation.`);
+  noteInputProblems(design, reports, host);
+  if (directory !== undefined) requireCode(reports);
+  if (knowledgeBase) saveDecisions(knowledgeBase, [first, ...others], design, project, host);
+  const format = chosenFormat ?? defaultFormatFor(given);
+  if (chosenFormat || !knowledgeBase) host.stdout.write(renderReports([first, ...others], design, format, host));
+  if (given && !knowledgeBase) noteOpenQuestions(reports, design, host);
+  noteIrrelevantAnswers(given, set, host);
   if (host.stdout.isTTY && format === 'text' && !design && directory === undefined && first.verbatim === undefined)
     host.stdout.write(
       terminalFooter(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host),
     );
   // Write the code last, so that a failure there does not lose a decision that took many answers.
-  if (directory === undefined) return 0;
-  const created = new Set<string>();
-  await writeCode(first.code, directory, host, parsed.has('apply'), created);
-  // Read the project again for each decision, so that its code builds on the files written so far.
-  for (const { decision } of others)
-    await writeCode(codeForSelection(decision, await mixProjectAt(root)), directory, host, parsed.has('apply'), created);
+  if (directory !== undefined) await writeAllCode([first, ...others], root, directory, parsed.has('apply'), host);
   return 0;
+}
+
+type Reports = readonly [Report, ...Report[]];
+
+/** Validates the command line, before any question is asked. */
+function readFlags(parsed: ParsedArguments, host: Host) {
+  const [extra] = parsed.positionals;
+  if (extra !== undefined)
+    throw new Failure(`\`netsplit decide\` takes no arguments, got \`${extra}\`. To select a use case, use \`--kind ${extra}\`.`);
+  const chosenFormat = parsed.has('format') ? formatOf(parsed, formatNames, 'text') : undefined;
+  const knowledgeBase = knowledgeBaseOf(parsed, host);
+  const directory = parsed.value('code');
+  requireCompanionFlag(parsed, 'apply', ['code']);
+  const root = readProjectRoot(parsed, host);
+  const named = readNameFlag(parsed);
+  return { chosenFormat, knowledgeBase, directory, root, named };
+}
+
+const defaultFormatFor = (given: GivenAnswers | undefined): Format => (given?.design || given?.choices ? 'markdown' : 'text');
+
+function noteInputProblems(design: Format1 | undefined, reports: readonly ReturnType<typeof reopen>[], host: Host): void {
+  for (const { first: one, second: other, why } of design ? contradictionsIn(design) : [])
+    host.note(`\`${one.path}: ${one.value}\` contradicts \`${other.path}: ${other.value}\`. ${why}`);
+  for (const { notice } of reports) if (notice !== undefined) host.note(printableLines(notice));
+}
+
+function requireCode(reports: readonly Report[]): void {
+  if (reports.some(({ verbatim }) => verbatim !== undefined))
+    throw new Failure('there is no code for the saved option. Decide again with `--kind` and `--name`, or pick another with `--option`.');
+}
+
+function saveDecisions(
+  knowledgeBase: KnowledgeBase,
+  [first, ...others]: Reports,
+  design: Format1 | undefined,
+  project: ProjectFacts,
+  host: Host,
+): void {
+  const text = knowledgeBase.read();
+  const { section, replaced } = design ? planSaveAll([first, ...others], text) : planSaveOne(first, text, project);
+  knowledgeBase.write(section);
+  for (const sentence of replaced) host.note(printableLines(`the decision has changed. It replaces: ${sentence}`));
+}
+
+function noteOpenQuestions(reports: readonly Report[], design: Format1 | undefined, host: Host): void {
+  for (const { situation, next } of reports.map(({ decision }) => decision))
+    if (next)
+      host.note(`the recommendation${design ? ` for “${titleOf(situation)}”` : ''} may change if you answer \`${next.id}\`: ${next.text}`);
+}
+
+function noteIrrelevantAnswers(given: GivenAnswers | undefined, set: Situation, host: Host): void {
+  if (!given || given.design || given.choices) return;
+  for (const id of given.situations.flatMap((one) => irrelevantAnswers({ ...one, ...set })))
+    host.note(`the answer \`${id}\` has no effect on this recommendation.`);
+}
+
+async function writeAllCode([first, ...others]: Reports, root: string, directory: string, apply: boolean, host: Host): Promise<void> {
+  const created = new Set<string>();
+  await writeCode(first.code, directory, host, apply, created);
+  // Read the project again for each decision, so that its code builds on the files written so far.
+  for (const { decision } of others) await writeCode(codeForSelection(decision, await mixProjectAt(root)), directory, host, apply, created);
 }
 
 /** Returns a footer that repeats the decision and gives the next step, because a terminal shows only the end of a long report. */
@@ -216,6 +253,10 @@ function withNameAndOption(answers: Situation, named: Situation, option: string 
 }
 
 type Format = (typeof formatNames)[number];
+
+function renderReports(reports: Reports, design: Format1 | undefined, format: Format, host: Host): string {
+  return design ? renderFormat1Design(design, reports, format, host) : renderDecision(reports[0], format, host);
+}
 
 /** Renders the decisions from a version 1 answers file, in the layout of the release that used that version. */
 function renderFormat1Design(design: Format1, reports: readonly Report[], format: Format, host: Host): string {

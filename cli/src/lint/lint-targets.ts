@@ -85,6 +85,19 @@ export interface LintRequest {
   readonly progress?: (done: number, total: number) => void;
 }
 
+interface TargetText {
+  readonly target: Target;
+  readonly text: string;
+}
+
+/** One project's readable targets, and its facts now and at the base commit. */
+interface LoadedGroup extends Pick<LintJob, 'project' | 'previous'> {
+  readonly root: string | undefined;
+  readonly texts: readonly TargetText[];
+  /** Whether the cache has nothing for the project. */
+  readonly isCold: boolean;
+}
+
 /** Lints all targets, project by project. Writes nothing: fixed texts are only known to `disk`. */
 export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const { workspace, disk, targets, rules, fixing = 'none', fixable, past, cwd, timings = noTimings, threads, cache, watch } = request;
@@ -114,11 +127,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     return undefined;
   };
 
-  /**
-   * Lints one project's targets. A file that triggers no rule is only checked for syntax and left out of the result, unless `watch` is set.
-   */
-  const lintGroup = async (root: string | undefined, group: readonly Target[]): Promise<ReadonlyMap<string, LintedFile>> => {
-    const found = new Map<string, LintedFile>();
+  const loadGroup = async (root: string | undefined, group: readonly Target[]): Promise<LoadedGroup> => {
     const texts = group.flatMap((target) => {
       const text = readTarget(target);
       return text === undefined ? [] : [{ target, text }];
@@ -137,9 +146,12 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
             texts.map(({ target }) => target.file),
           );
     const previous = root === undefined ? undefined : await past?.workspace.projects.factsOf(root);
-    const unneeded: typeof texts = [];
-    const jobs = new Map<Target, LintJob>();
-    const candidatesOf = onceFor(({ target: { settings }, text }: (typeof texts)[number]) =>
+    return { root, texts, isCold, project, previous };
+  };
+
+  /** Returns a memoized lookup of the rules that a file triggers. */
+  const createCandidateFinder = ({ root, texts, isCold, project }: LoadedGroup): ((file: TargetText) => LintJob['candidates']) => {
+    const candidatesOf = onceFor(({ target: { settings }, text }: TargetText) =>
       timings.measure('find candidates', () => steps.candidates({ settings, text, project })),
     );
     // First find the candidate rules of files that need no parsing for that. Meanwhile a worker parses the wrappers that the other files
@@ -149,6 +161,15 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       if (!isProductionSource(settings) || !project?.code.mayCallWrappers(projects.sourceOf(root, settings.path, each.text)))
         candidatesOf(each);
     }
+    return candidatesOf;
+  };
+
+  /** Creates a job for each file to lint. `unneeded` has the files that trigger no rule. */
+  const planJobs = async (loaded: LoadedGroup): Promise<{ jobs: ReadonlyMap<Target, LintJob>; unneeded: readonly TargetText[] }> => {
+    const { texts, project, previous } = loaded;
+    const unneeded: TargetText[] = [];
+    const jobs = new Map<Target, LintJob>();
+    const candidatesOf = createCandidateFinder(loaded);
     for (const each of texts) {
       const { target, text } = each;
       const { settings } = target;
@@ -159,6 +180,10 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       const job = { settings, text, project, candidates, previous, formatting, usesFixes };
       jobs.set(target, job);
     }
+    return { jobs, unneeded };
+  };
+
+  const parseInBackground = (jobs: ReadonlyMap<Target, LintJob>, isCold: boolean): void => {
     const needed = [...jobs].flatMap(([{ file, settings }, job]) =>
       steps.needsTree(job) ? { path: settings.path, text: codeOf(file, job.text) } : [],
     );
@@ -166,7 +191,10 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     // most.
     threads?.announce(needed);
     threads?.summarise(isCold ? needed.filter(isProductionSource) : []);
-    for (const { target } of unneeded) markDone(target);
+  };
+
+  const runJobs = async (jobs: ReadonlyMap<Target, LintJob>): Promise<ReadonlyMap<string, LintedFile>> => {
+    const found = new Map<string, LintedFile>();
     for (const target of loweredFirst([...jobs.keys()], request.lowered ?? [])) {
       const job = jobs.get(target) as LintJob;
       // Yield to the event loop: the IR loaded for the previous file can be freed only between turns.
@@ -180,8 +208,20 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       }
       markDone(target);
     }
-    for (const { target, text } of unneeded) timings.measure('check syntax', () => examine(target, text, false));
     return new Map([...jobs.keys()].flatMap(({ file }) => (found.has(file) ? [[file, found.get(file) as LintedFile]] : [])));
+  };
+
+  /**
+   * Lints one project's targets. A file that triggers no rule is only checked for syntax and left out of the result, unless `watch` is set.
+   */
+  const lintGroup = async (root: string | undefined, group: readonly Target[]): Promise<ReadonlyMap<string, LintedFile>> => {
+    const loaded = await loadGroup(root, group);
+    const { jobs, unneeded } = await planJobs(loaded);
+    parseInBackground(jobs, loaded.isCold);
+    for (const { target } of unneeded) markDone(target);
+    const linted = await runJobs(jobs);
+    for (const { target, text } of unneeded) timings.measure('check syntax', () => examine(target, text, false));
+    return linted;
   };
 
   /** Applies fixes to one project's files in memory, and returns the lint results after them. */

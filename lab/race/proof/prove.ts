@@ -116,104 +116,44 @@ async function hasNeedlessEdit<Target extends ProofTarget>(
   }
 }
 
+/** The progress of one target within a round. */
+interface Entry<Target> {
+  readonly target: Target;
+  readonly index: number;
+  readonly tried: RejectedEdit[];
+  isDone: boolean;
+  fix: Fix | undefined;
+}
+
+interface RoundState<Target> extends Tools<Target>, ProofOptions {
+  readonly entries: readonly Entry<Target>[];
+  /** The reach of each accepted edit, in the order of acceptance. */
+  readonly reaches: EditReach[];
+  readonly withheld: Map<Target, WithheldEdit>;
+}
+
 /** Runs one round of proofs, starting from the unedited code. */
 async function proveInOrder<Target extends ProofTarget>(
   targets: readonly Target[],
   order: readonly number[],
-  { bench, judge, tests }: Tools<Target>,
-  { signal, deadline, progress }: ProofOptions,
+  tools: Tools<Target>,
+  options: ProofOptions,
 ): Promise<ProofRound> {
   const reaches: EditReach[] = [];
   const withheld = new Map<Target, WithheldEdit>();
-  const entries = targets.map((target) => ({ target, tried: [] as RejectedEdit[], isDone: false, fix: undefined as Fix | undefined }));
-
-  /**
-   * Applies and checks one candidate. `hasFallback` means that a withheld edit already exists to show, so another doubtful one is rejected
-   * before the tests run.
-   */
-  async function attempt(target: Target, edit: Edit, hasFallback: boolean): Promise<ProvenEdit | WithheldEdit | LabError> {
-    try {
-      const enclosure = (await target.enclosureOf?.(edit, bench.texts).catch(rejectAsUnanalysable)) ?? emptyTransactionScope;
-      const apply = () => bench.apply(edit, enclosure.texts);
-      const warnings = await apply();
-      const own = await judge.verifyFix(target);
-      const reach = await tests.reachOf(edit, (affected) => judge.testsThrough(affected));
-      progress?.('Racing the other scenarios through the edit');
-      const others = await judge.verifyNoRegressions(reach);
-      const uncovered = withholdReasonOf(enclosure, await bench.covered(enclosure));
-      if (uncovered && hasFallback) throw new Rejection(uncovered.reason);
-      const { ran, failing } = await tests.compare(reach.tests, apply);
-      if (uncovered && failing) throw new Rejection(failing.reason);
-      const caveats = [
-        ...edit.caveats,
-        ...timeoutCaveats(enclosure),
-        ...warnings.map((text) => `The compiler warns: ${oneLineError(text)}`),
-      ];
-      const doubt = uncovered ?? failing;
-      if (doubt) {
-        await bench.revert();
-        return { ...doubt, edit: { ...edit, caveats } };
-      }
-      bench.accept(edit);
-      tests.accept();
-      judge.accept();
-      reaches.push(reach);
-      return { edit: { ...edit, caveats }, proof: sentence([...own, ran, ...others]), turn: reaches.length - 1 };
-    } catch (error) {
-      if (!(error instanceof LabError) || bench.lab.signal.aborted) throw error;
-      await bench.revert();
-      return error;
-    }
-  }
+  const entries = targets.map((target, index): Entry<Target> => ({ target, index, tried: [], isDone: false, fix: undefined }));
+  const round: RoundState<Target> = { ...options, ...tools, entries, reaches, withheld };
 
   let stop: Stop | undefined;
   try {
-    bench.lab.signal.throwIfAborted();
-    if (bench.isUnused) {
-      progress?.('Running the calls alone, to compare the edits with');
-      // Prefetch the call graph. A Mix error surfaces later, when an edit needs the graph.
-      const reading = tests.readCode().catch(() => {});
-      await judge.prepare(targets).finally(() => reading);
-    } else {
-      progress?.('Proving the edits again in an order that needs fewer');
-      await bench.reset();
-      judge.reset();
-    }
-    for (const [index, entry] of [...entries.entries()].sort(([x], [y]) => order.indexOf(x) - order.indexOf(y))) {
-      const { target, tried } = entry;
-      const edits = entry.fix ? [] : [...(await judge.editsFor(target, bench.texts))];
-      let completions: readonly Edit[] = [];
-      for (const [at, { afterDeadlock, ...edit }] of edits.entries()) {
-        if (performance.now() > deadline) throw new OutOfTime();
-        progress?.(`Trying a fix for ${target.name}: ${edit.title}`);
-        const result = await attempt(target, edit, withheld.get(target)?.because === 'not-run');
-        if (result instanceof LabError) {
-          tried.push({ title: edit.title, reason: oneLineError(result.message) });
-          if (afterDeadlock && result.message.includes(deadlockText)) edits.splice(at + 1, 0, afterDeadlock);
-          // Queue combined edits only once per finding, and last: a single sufficient edit is better.
-          if (completions.length === 0) {
-            completions = (await judge.completionsOf?.(target, edit, result, bench.texts)) ?? [];
-            edits.push(...completions);
-          }
-          continue;
-        }
-        if ('because' in result) {
-          tried.push({ title: edit.title, reason: result.reason });
-          // An edit with no known fault is a better suggestion than one that fails a test.
-          if (!withheld.has(target) || result.because === 'not-run') withheld.set(target, result);
-          continue;
-        }
-        entry.fix = { status: 'proven', ...result, tried };
-        for (const other of entries.filter(({ fix }) => !fix)) {
-          const ran = await judge.proofIfAlreadyFixed(other.target);
-          if (ran) other.fix = { status: 'cured', by: index, proof: sentence(ran), tried: other.tried };
-        }
-        break;
-      }
+    await prepareRound(targets, round);
+    for (const entry of [...entries].sort((one, other) => order.indexOf(one.index) - order.indexOf(other.index))) {
+      if (!entry.fix) await tryCandidates(entry, round);
       entry.isDone = true;
     }
   } catch (error) {
-    stop = stopOf(error, signal) ?? (error instanceof LabError ? { why: 'error', message: oneLineError(error.message) } : undefined);
+    stop =
+      stopOf(error, options.signal) ?? (error instanceof LabError ? { why: 'error', message: oneLineError(error.message) } : undefined);
     if (!stop) throw error;
   }
   const fixes = entries.map(({ target, fix, tried, isDone }): Fix => {
@@ -221,7 +161,107 @@ async function proveInOrder<Target extends ProofTarget>(
     return fix ?? { status: 'unproven', tried, ...(shown && { withheld: shown }), ...(stop && !isDone && { stopped: stop.message }) };
   });
   const overtaken = entries.flatMap(({ target, fix }, index) =>
-    fix?.status === 'proven' && judge.liesWithin(target, reaches.slice(fix.turn + 1)) ? index : [],
+    fix?.status === 'proven' && tools.judge.liesWithin(target, reaches.slice(fix.turn + 1)) ? index : [],
   );
   return { fixes, overtaken, ...(stop && { stop }) };
+}
+
+async function prepareRound<Target>(targets: readonly Target[], { bench, judge, tests, progress }: RoundState<Target>): Promise<void> {
+  bench.lab.signal.throwIfAborted();
+  if (bench.isUnused) {
+    progress?.('Running the calls alone, to compare the edits with');
+    // Prefetch the call graph. A Mix error surfaces later, when an edit needs the graph.
+    const reading = tests.readCode().catch(() => {});
+    await judge.prepare(targets).finally(() => reading);
+  } else {
+    progress?.('Proving the edits again in an order that needs fewer');
+    await bench.reset();
+    judge.reset();
+  }
+}
+
+/** Tries a target's candidates until one is proven. A rejection may queue further candidates. */
+async function tryCandidates<Target extends ProofTarget>(entry: Entry<Target>, round: RoundState<Target>): Promise<void> {
+  const { bench, judge, withheld, deadline, progress } = round;
+  const { target, tried } = entry;
+  const edits = [...(await judge.editsFor(target, bench.texts))];
+  let completions: readonly Edit[] = [];
+  for (const [at, { afterDeadlock, ...edit }] of edits.entries()) {
+    if (performance.now() > deadline) throw new OutOfTime();
+    progress?.(`Trying a fix for ${target.name}: ${edit.title}`);
+    const result = await attempt(target, edit, withheld.get(target)?.because === 'not-run', round);
+    if (result instanceof LabError) {
+      tried.push({ title: edit.title, reason: oneLineError(result.message) });
+      edits.splice(at + 1, 0, ...deadlockFallback(result, afterDeadlock));
+      // Queue combined edits only once per finding, and last: a single sufficient edit is better.
+      if (completions.length === 0) {
+        completions = (await judge.completionsOf?.(target, edit, result, bench.texts)) ?? [];
+        edits.push(...completions);
+      }
+    } else if ('because' in result) {
+      tried.push({ title: edit.title, reason: result.reason });
+      keepBestWithheld(target, result, round);
+    } else {
+      entry.fix = { status: 'proven', ...result, tried };
+      await markCuredBy(entry, round);
+      return;
+    }
+  }
+}
+
+/** Returns a candidate's alternative if the candidate was rejected for a deadlock. */
+const deadlockFallback = (rejection: LabError, alternative: Edit | undefined): readonly Edit[] =>
+  alternative && rejection.message.includes(deadlockText) ? [alternative] : [];
+
+function keepBestWithheld<Target>(target: Target, result: WithheldEdit, { withheld }: RoundState<Target>): void {
+  // An edit with no known fault is a better suggestion than one that fails a test.
+  if (!withheld.has(target) || result.because === 'not-run') withheld.set(target, result);
+}
+
+/** Marks the unfixed targets that this entry's edit has fixed too. */
+async function markCuredBy<Target>({ index }: Entry<Target>, { entries, judge }: RoundState<Target>): Promise<void> {
+  for (const other of entries.filter(({ fix }) => !fix)) {
+    const ran = await judge.proofIfAlreadyFixed(other.target);
+    if (ran) other.fix = { status: 'cured', by: index, proof: sentence(ran), tried: other.tried };
+  }
+}
+
+/**
+ * Applies and checks one candidate. `hasFallback` means that a withheld edit already exists to show, so another doubtful one is rejected
+ * before the tests run.
+ */
+async function attempt<Target extends ProofTarget>(
+  target: Target,
+  edit: Edit,
+  hasFallback: boolean,
+  { bench, judge, tests, reaches, progress }: RoundState<Target>,
+): Promise<ProvenEdit | WithheldEdit | LabError> {
+  try {
+    const enclosure = (await target.enclosureOf?.(edit, bench.texts).catch(rejectAsUnanalysable)) ?? emptyTransactionScope;
+    const apply = () => bench.apply(edit, enclosure.texts);
+    const warnings = await apply();
+    const own = await judge.verifyFix(target);
+    const reach = await tests.reachOf(edit, (affected) => judge.testsThrough(affected));
+    progress?.('Racing the other scenarios through the edit');
+    const others = await judge.verifyNoRegressions(reach);
+    const uncovered = withholdReasonOf(enclosure, await bench.covered(enclosure));
+    if (uncovered && hasFallback) throw new Rejection(uncovered.reason);
+    const { ran, failing } = await tests.compare(reach.tests, apply);
+    if (uncovered && failing) throw new Rejection(failing.reason);
+    const caveats = [...edit.caveats, ...timeoutCaveats(enclosure), ...warnings.map((text) => `The compiler warns: ${oneLineError(text)}`)];
+    const doubt = uncovered ?? failing;
+    if (doubt) {
+      await bench.revert();
+      return { ...doubt, edit: { ...edit, caveats } };
+    }
+    bench.accept(edit);
+    tests.accept();
+    judge.accept();
+    reaches.push(reach);
+    return { edit: { ...edit, caveats }, proof: sentence([...own, ran, ...others]), turn: reaches.length - 1 };
+  } catch (error) {
+    if (!(error instanceof LabError) || bench.lab.signal.aborted) throw error;
+    await bench.revert();
+    return error;
+  }
 }
