@@ -33,37 +33,69 @@ function stringToken(closer: string, interpolates: boolean): RegExp {
   return token;
 }
 
+interface Scan {
+  readonly text: string;
+  readonly stack: OpenDelimiter[];
+  /** The first plain string that runs over a line end: after a missing quote, every later quote is paired with the wrong one. */
+  multiline: OpenDelimiter | undefined;
+}
+
+const syntaxError = (at: number, what: string): ReadProblem => ({ kind: 'syntax', at, cause: `syntax error: ${what}` });
+const unclosed = ({ at, opener, closer }: OpenDelimiter): ReadProblem => syntaxError(at, `\`${opener}\` has no closing \`${closer}\``);
+
 export function matchDelimiters(text: string): Delimiters {
   const stack: OpenDelimiter[] = [];
+  const scan: Scan = { text, stack, multiline: undefined };
   let depth = 0;
-  /** The first plain string that runs over a line end: after a missing quote, every later quote is paired with the wrong one. */
-  let multiline: OpenDelimiter | undefined;
-  const failed = (at: number, what: string): Delimiters => ({ depth, problem: { kind: 'syntax', at, cause: `syntax error: ${what}` } });
-  const unclosed = ({ at, opener, closer }: OpenDelimiter): Delimiters => failed(at, `\`${opener}\` has no closing \`${closer}\``);
-
   for (let position = 0; ; ) {
     const open = stack.at(-1);
     const pattern = open?.inside ?? codeToken;
     pattern.lastIndex = position;
     const match = pattern.exec(text);
-    if (!match) return open ? unclosed(open.inside ? (multiline ?? open) : open) : { depth };
-    const { 0: token, 1: sigilDelimiter, index: at } = match;
+    if (!match) return resultAtEnd(scan, depth);
     position = pattern.lastIndex;
-    if (open?.inside) {
-      if (token === '#{') stack.push({ opener: token, closer: '}', at });
-      else if (token[0] !== '\\') {
-        stack.pop();
-        if (!multiline && open.opener.length === 1 && text.slice(open.at, at).includes('\n')) multiline = open;
-      }
-    } else if (sigilDelimiter || token[0] === '"' || token[0] === "'") {
-      const closer = closers[sigilDelimiter ?? token] ?? sigilDelimiter ?? token;
-      stack.push({ opener: token, closer, at, inside: stringToken(closer, !/^~[A-Z]/.test(token)) });
-    } else if (token[0] === '<') return failed(at, 'unresolved merge conflict');
-    else if (token[0] === '#' || token[0] === '?') continue;
-    else if (closers[token]) stack.push({ opener: token, closer: closers[token], at });
-    else if (token === open?.closer) stack.pop();
-    else if (multiline) return unclosed(multiline);
-    else return open && stack.some(({ closer }) => closer === token) ? unclosed(open) : failed(at, `unexpected \`${token}\``);
+    if (open?.inside) readStringToken(scan, match, open);
+    else {
+      const problem = readCodeToken(scan, match, open);
+      if (problem) return { depth, problem };
+    }
     depth = Math.max(depth, stack.length);
   }
+}
+
+function resultAtEnd({ stack, multiline }: Scan, depth: number): Delimiters {
+  const open = stack.at(-1);
+  if (!open) return { depth };
+  return { depth, problem: unclosed(open.inside ? (multiline ?? open) : open) };
+}
+
+/** Handles an interpolation, an escape or the closer of the string or sigil `open`. */
+function readStringToken(scan: Scan, { 0: token, index: at }: RegExpExecArray, open: OpenDelimiter): void {
+  const { text, stack, multiline } = scan;
+  if (token === '#{') stack.push({ opener: token, closer: '}', at });
+  else if (token[0] !== '\\') {
+    stack.pop();
+    if (!multiline && open.opener.length === 1 && text.slice(open.at, at).includes('\n')) scan.multiline = open;
+  }
+}
+
+function readCodeToken(scan: Scan, match: RegExpExecArray, open: OpenDelimiter | undefined): ReadProblem | undefined {
+  const { stack } = scan;
+  const { 0: token, 1: sigilDelimiter, index: at } = match;
+  if (sigilDelimiter || token[0] === '"' || token[0] === "'") {
+    const closer = closers[sigilDelimiter ?? token] ?? sigilDelimiter ?? token;
+    stack.push({ opener: token, closer, at, inside: stringToken(closer, !/^~[A-Z]/.test(token)) });
+  } else if (token[0] === '<') return syntaxError(at, 'unresolved merge conflict');
+  else if (token[0] === '#' || token[0] === '?') return undefined;
+  else if (closers[token]) stack.push({ opener: token, closer: closers[token], at });
+  else if (token === open?.closer) stack.pop();
+  else return mismatchedCloser(scan, token, at);
+  return undefined;
+}
+
+/** Reports the likeliest cause of a closer that does not match the innermost opener. */
+function mismatchedCloser({ stack, multiline }: Scan, token: string, at: number): ReadProblem {
+  if (multiline) return unclosed(multiline);
+  const open = stack.at(-1);
+  return open && stack.some(({ closer }) => closer === token) ? unclosed(open) : syntaxError(at, `unexpected \`${token}\``);
 }

@@ -69,6 +69,18 @@ const doBlockKind = nodeKinds.indexOf('do_block');
 const argumentsKind = nodeKinds.indexOf('arguments');
 const noChildren: readonly SyntaxNode[] = [];
 
+/** The state of one pass over a tree. */
+interface Traversal {
+  readonly address: number;
+  readonly reuse: SubtreeReuse | undefined;
+  /** Nodes whose children are being read, innermost last, each with the number of its siblings so far. */
+  readonly parents: { kind: number; start: number; end: number; count: number; id: number; from: number }[];
+  /** The id of each subtree that may be reused, and where its nodes begin and end. */
+  readonly spans: (readonly [id: number, from: number, to: number])[];
+  /** The number of children read so far in the innermost parent, without comments. */
+  count: number;
+}
+
 export function createReader(walker: CursorExports, language: Language): TreeReader {
   const {
     _ts_tree_cursor_goto_first_child_wasm: gotoFirstChild,
@@ -104,52 +116,66 @@ export function createReader(walker: CursorExports, language: Language): TreeRea
     }
   }
 
+  /** Returns the id of the node at the cursor if its subtree may be reused, and otherwise 0. */
+  function reusableIdOf({ address, reuse }: Traversal, kind: number): number {
+    return reuse && (kind === doBlockKind || kind === argumentsKind) ? idOf(address) : 0;
+  }
+
+  /** Adds the node at the cursor, or descends to its first child. Returns whether it descended. */
+  function enterNode(traversal: Traversal): boolean {
+    const { address, reuse } = traversal;
+    const type = typeOf(address);
+    const kind = type < kinds.length ? kinds[type] : otherKind;
+    if (kind === undefined) return false;
+    const start = startOf(address);
+    const end = endOf(address);
+    if (kind !== commentKind) traversal.count++;
+    const id = reusableIdOf(traversal, kind);
+    const known = id === 0 ? undefined : reuse?.known.get(id);
+    if (known) {
+      traversal.spans.push([id, length, length + known.length]);
+      addMoved(known, start);
+    } else if (!isToken[kind] && gotoFirstChild(address) === 1) {
+      traversal.parents.push({ kind, start, end, count: traversal.count, id, from: length });
+      traversal.count = 0;
+      return true;
+    } else add(kind, start, end, 0);
+    return false;
+  }
+
+  /** Moves to the next sibling, and adds each parent that is complete on the way. Returns false at the end of the tree. */
+  function advance(traversal: Traversal): boolean {
+    const { address, parents, spans } = traversal;
+    while (gotoNextSibling(address) !== 1) {
+      const parent = parents.pop();
+      if (!parent) return false;
+      add(parent.kind, parent.start, parent.end, traversal.count);
+      if (parent.id !== 0) spans.push([parent.id, parent.from, length]);
+      traversal.count = parent.count;
+      gotoParent(address);
+    }
+    return true;
+  }
+
+  function pack(tree: Tree, { spans, reuse }: Traversal): PackedTree {
+    const broken = tree.rootNode.hasError;
+    const all = nodes.slice(0, length);
+    // Keep a copy, because the caller may transfer `all` to another thread.
+    const kept = spans.length > 0 ? all.slice() : all;
+    for (const [id, from, to] of spans) reuse?.found.set(id, kept.subarray(from, to));
+    return { nodes: all, broken, ...(broken && { errorAt: firstErrorIn(tree) }) };
+  }
+
   return (tree, reuse) => {
     const address = (tree as unknown as { readonly 0: number })[0];
-    /** Nodes whose children are being read, innermost last, each with the number of its siblings so far. */
-    const parents: { kind: number; start: number; end: number; count: number; id: number; from: number }[] = [];
-    /** The id of each subtree that may be reused, and where its nodes begin and end. */
-    const spans: (readonly [id: number, from: number, to: number])[] = [];
-    let count = 0;
+    const traversal: Traversal = { address, reuse, parents: [], spans: [], count: 0 };
     length = 0;
 
     walker._ts_tree_root_node_wasm(address);
     walker._ts_tree_cursor_new_wasm(address);
-    for (;;) {
-      const type = typeOf(address);
-      const kind = type < kinds.length ? kinds[type] : otherKind;
-      if (kind !== undefined) {
-        const start = startOf(address);
-        const end = endOf(address);
-        if (kind !== commentKind) count++;
-        const id = reuse && (kind === doBlockKind || kind === argumentsKind) ? idOf(address) : 0;
-        const known = id === 0 ? undefined : reuse?.known.get(id);
-        if (known) {
-          spans.push([id, length, length + known.length]);
-          addMoved(known, start);
-        } else if (!isToken[kind] && gotoFirstChild(address) === 1) {
-          parents.push({ kind, start, end, count, id, from: length });
-          count = 0;
-          continue;
-        } else add(kind, start, end, 0);
-      }
-      while (gotoNextSibling(address) !== 1) {
-        const parent = parents.pop();
-        if (!parent) {
-          walker._ts_tree_cursor_delete_wasm(address);
-          const broken = tree.rootNode.hasError;
-          const all = nodes.slice(0, length);
-          // Keep a copy, because the caller may transfer `all` to another thread.
-          const kept = spans.length > 0 ? all.slice() : all;
-          for (const [id, from, to] of spans) reuse?.found.set(id, kept.subarray(from, to));
-          return { nodes: all, broken, ...(broken && { errorAt: firstErrorIn(tree) }) };
-        }
-        add(parent.kind, parent.start, parent.end, count);
-        if (parent.id !== 0) spans.push([parent.id, parent.from, length]);
-        count = parent.count;
-        gotoParent(address);
-      }
-    }
+    while (enterNode(traversal) || advance(traversal));
+    walker._ts_tree_cursor_delete_wasm(address);
+    return pack(tree, traversal);
   };
 }
 

@@ -71,12 +71,23 @@ export interface Guard extends Frame {
  * `isWide`, the lock also covers stale reads that are unrelated to `table`.
  */
 export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly (Guard | undefined)[] {
-  const { call, other, staleReads: stale, evidence, pathTo } = trace;
-  const isContended = (step: ObservedStep) =>
-    isWrite(step) && other.steps.some((each) => isRead(each) && each.tables.includes(step.tables[0] ?? ''));
-  const isTied = (read: ObservedStep) =>
-    table === noTable || read.tables[0] === table || keyConditionsOf(read).some((each) => parentTableOf(each, evidence) === table);
-  const first = stale.find(isTied) ?? stale[0];
+  const placesOf = (write: ObservedStep) => trace.pathTo(write).map((link) => link.call.range.end);
+  const writes = distinctBy(unprotectedWrites(trace, table), (write) => placesOf(write).join());
+  return writes.flatMap<Guard | undefined>((write) => guardsForWrite(trace, table, write, isWide));
+}
+
+/** Whether the step writes a table that the other call reads. */
+const isContended = ({ other }: Trace, step: ObservedStep): boolean =>
+  isWrite(step) && other.steps.some((each) => isRead(each) && each.tables.includes(step.tables[0] ?? ''));
+
+/** Whether the step reads `table`, or filters on a foreign key to it. With `noTable`, every read counts. */
+const isRelatedRead = ({ evidence }: Trace, read: ObservedStep, table: string): boolean =>
+  table === noTable || read.tables[0] === table || keyConditionsOf(read).some((each) => parentTableOf(each, evidence) === table);
+
+/** Returns the writes that need a lock: the updates and deletes in `table`, or else one write that follows the stale read. */
+function unprotectedWrites(trace: Trace, table: string): readonly ObservedStep[] {
+  const { call, staleReads: stale } = trace;
+  const first = stale.find((read) => isRelatedRead(trace, read, table)) ?? stale[0];
   const later = first ? stepsAfter(first, call) : [];
   const own = call.steps.filter((step) => writesTo(step, table) && step.does !== 'insert');
   // A call that writes the row before any stale read needs no guard: the write itself waits for the lock.
@@ -84,21 +95,25 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
   const isHeld = (step: ObservedStep) => step.does === 'lock' && step.isInTransaction && step.tables[0] === table;
   if (call.steps.slice(0, call.steps.indexOf(first) + 1).some(isHeld) || readsUnderLock(trace, first, table)) return [];
 
-  const writes = own.length > 0 ? own : [later.find(isContended) ?? later.find(isWrite) ?? []].flat();
-  const placesOf = (write: ObservedStep) => pathTo(write).map((link) => link.call.range.end);
-  return distinctBy(writes, (write) => placesOf(write).join()).flatMap<Guard | undefined>((write) => {
-    const path = pathTo(write);
-    if (path.some((frame) => locksAlready(frame, table))) return [];
-    const before = stale.filter((read) => !read.argument && stepsAfter(read, call).includes(write));
-    // Deleting a row that was passed in, with no stale read before it, needs no lock.
-    if (before.length === 0 && write.does === 'delete') return [];
-    const others = before.filter((read) => !readsOnlyLockedRow(trace, read, table));
-    const covered = isWide ? others : others.filter(isTied).slice(-1);
-    const ends = [write, ...stepsAfter(write, call).filter(isContended)];
-    const ownReads = before.filter((read) => readsOnlyLockedRow(trace, read, table));
-    const sites = path.map((frame) => ({ ...frame, table, write, ends, covered, ownReads }));
-    return guardOf(sites) ?? guardsInCheck(covered[0] && sites[lastSharedIndex(pathTo(covered[0]), path)]);
-  });
+  if (own.length > 0) return own;
+  const write = later.find((step) => isContended(trace, step)) ?? later.find(isWrite);
+  return write ? [write] : [];
+}
+
+/** Returns an empty list if the write needs no guard, and undefined if none can be built. */
+function guardsForWrite(trace: Trace, table: string, write: ObservedStep, isWide: boolean): Guard | readonly Guard[] | undefined {
+  const { call, staleReads: stale, pathTo } = trace;
+  const path = pathTo(write);
+  if (path.some((frame) => locksAlready(frame, table))) return [];
+  const before = stale.filter((read) => !read.argument && stepsAfter(read, call).includes(write));
+  // Deleting a row that was passed in, with no stale read before it, needs no lock.
+  if (before.length === 0 && write.does === 'delete') return [];
+  const others = before.filter((read) => !readsOnlyLockedRow(trace, read, table));
+  const covered = isWide ? others : others.filter((read) => isRelatedRead(trace, read, table)).slice(-1);
+  const ends = [write, ...stepsAfter(write, call).filter((step) => isContended(trace, step))];
+  const ownReads = before.filter((read) => readsOnlyLockedRow(trace, read, table));
+  const sites = path.map((frame) => ({ ...frame, table, write, ends, covered, ownReads }));
+  return guardOf(sites) ?? guardsInCheck(covered[0] && sites[lastSharedIndex(pathTo(covered[0]), path)]);
 }
 
 /** Whether the step reads `table` and joins no table that the other call writes. Reloading the row can replace such a read. */

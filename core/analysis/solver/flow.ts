@@ -114,51 +114,117 @@ export function defineFlow<Found>(name: string, flow: Flow<Found> & CrossFileOpt
   }
 
   function follow(first: readonly FileSegment<Found>[], code: Code | undefined, file?: FileFacts, local = flow) {
-    const ways = first.map((leg): PendingSegment<Found> => ({ leg, before: [], exit: undefined, callers: [] }));
-    const [sources, ends, asked] = [
-      new Map<string, Omit<FlowSource<Found>, 'exit'> & Pick<PendingSegment<Found>, 'exit'>>(),
-      new Set<TraceEnd['kind']>(),
-      new Set<string>(),
-    ];
-    let isPartial = false;
-    for (const { leg, before, exit, callers } of ways) {
-      const exprOf = ({ id }: ReachedExpr) => (leg.file === file?.path ? file.byId[id] : undefined);
-      for (const source of leg.sources) {
-        const [expr, key, path] = [exprOf(source), `${leg.file} ${source.id} ${flow.keyOf?.(source.found)}`, [...before, ...source.path]];
-        if (!sources.has(key)) sources.set(key, { found: source.found, at: path.at(-1) as Place, expr, exit: exit ?? expr, path });
-      }
-      for (const end of leg.ends) {
-        countSteps();
-        const [port, path = []] = end.port ?? [];
-        if (code && port?.kind === 'result' && flow.enters?.(code, `${port.module}.${port.name}`, path) === false) continue;
-        const isCut = ways.length > maxSegments || (port?.kind === 'result' && callers.length >= Math.max(callLimit, flow.frames ?? 0));
-        isPartial ||= isCut && port !== undefined;
-        if (!port || !code || isCut || flow.crosses?.includes(port.kind) === false) {
-          if (!end.isSupplied || isCut) ends.add(end.kind);
-          continue;
-        }
-        const caller = port.kind === 'caller' ? callers.at(-1) : undefined;
-        const entered = { file: leg.file, call: end.id, frames: end.frames };
-        const next = port.kind === 'result' ? [...callers, entered] : caller ? callers.slice(0, -1) : [];
-        const resumed = caller &&
-          port.kind === 'caller' && { kind: 'resumed' as const, call: caller.call, index: port.index, frames: caller.frames };
-        const question: TraceQuery = [resumed || port, path];
-        const key = JSON.stringify([question, caller?.file, next]);
-        if (asked.has(key)) continue;
-        asked.add(key);
-        const own = file && (caller ? caller.file === file.path : leg.file !== file.path) ? legsIn(file, question, local) : [];
-        const find = parameterizedFind(name, question, legsIn);
-        const others = !caller ? gatherFor(code, port, find) : caller.file === file?.path ? [] : code.gatherIn(caller.file, find);
-        const legs = [...own, ...(others as FileSegment<Found>[]).filter((other) => other.file !== leg.file && other.file !== file?.path)];
-        if (legs.length === 0 && !end.isSupplied) ends.add(end.kind);
-        for (const leg of legs) ways.push({ leg, before: [...before, ...end.path], exit: exit ?? exprOf(end), callers: next });
-      }
-    }
-    const isOpen = [...ends].some((kind) => kind !== 'literal' && kind !== 'barrier');
-    return { verdict: sources.size > 0 ? 'yes' : isOpen ? 'unknown' : 'no', sources: [...sources.values()], ends, isPartial } as const;
+    return new CrossFileSearch({ name, flow, local, code, file, legsIn }).run(first);
   }
 
   return { into, at };
+}
+
+interface SearchScope<Found> {
+  readonly name: string;
+  readonly flow: Flow<Found> & CrossFileOptions<Found>;
+  readonly code: Code | undefined;
+  /** The starting file, which is traced with `local` instead of `flow`. */
+  readonly file: FileFacts | undefined;
+  readonly local: Flow<Found>;
+  readonly legsIn: (file: FileFacts, query: TraceQuery, local?: Flow<Found>) => readonly FileSegment<Found>[];
+}
+
+type SegmentEnd = FileSegment<unknown>['ends'][number];
+type EnteredCall = PendingSegment<unknown>['callers'][number];
+
+/** A breadth-first search that joins the file segments of one trace. */
+class CrossFileSearch<Found> {
+  private readonly scope: SearchScope<Found>;
+  private readonly queue: PendingSegment<Found>[] = [];
+  private readonly sources = new Map<string, Omit<FlowSource<Found>, 'exit'> & Pick<PendingSegment<Found>, 'exit'>>();
+  private readonly ends = new Set<TraceEnd['kind']>();
+  private readonly asked = new Set<string>();
+  private isPartial = false;
+
+  constructor(scope: SearchScope<Found>) {
+    this.scope = scope;
+  }
+
+  run(first: readonly FileSegment<Found>[]) {
+    for (const leg of first) this.queue.push({ leg, before: [], exit: undefined, callers: [] });
+    for (const pending of this.queue) {
+      this.recordSources(pending);
+      for (const end of pending.leg.ends) this.followEnd(pending, end);
+    }
+    return { verdict: this.verdict(), sources: [...this.sources.values()], ends: this.ends, isPartial: this.isPartial };
+  }
+
+  private verdict(): FlowResult<Found>['verdict'] {
+    if (this.sources.size > 0) return 'yes';
+    return [...this.ends].some((kind) => kind !== 'literal' && kind !== 'barrier') ? 'unknown' : 'no';
+  }
+
+  private exprInStartingFile(leg: FileSegment<Found>, { id }: ReachedExpr): Expr | undefined {
+    const { file } = this.scope;
+    return leg.file === file?.path ? file.byId[id] : undefined;
+  }
+
+  private recordSources({ leg, before, exit }: PendingSegment<Found>): void {
+    for (const source of leg.sources) {
+      const expr = this.exprInStartingFile(leg, source);
+      const key = `${leg.file} ${source.id} ${this.scope.flow.keyOf?.(source.found)}`;
+      const path = [...before, ...source.path];
+      if (!this.sources.has(key)) this.sources.set(key, { found: source.found, at: path.at(-1) as Place, expr, exit: exit ?? expr, path });
+    }
+  }
+
+  /** Continues the trace in other files if the flow and the limits allow it. Otherwise records how it ended. */
+  private followEnd(pending: PendingSegment<Found>, end: SegmentEnd): void {
+    const { flow, code } = this.scope;
+    countSteps();
+    const [port, path = []] = end.port ?? [];
+    if (code && port?.kind === 'result' && flow.enters?.(code, `${port.module}.${port.name}`, path) === false) return;
+    const isTooDeep = port?.kind === 'result' && pending.callers.length >= Math.max(callLimit, flow.frames ?? 0);
+    const isCut = this.queue.length > maxSegments || isTooDeep;
+    this.isPartial ||= isCut && port !== undefined;
+    if (port && code && !isCut && flow.crosses?.includes(port.kind) !== false) this.crossPort(code, pending, end, port, path);
+    else if (!end.isSupplied || isCut) this.ends.add(end.kind);
+  }
+
+  /** Queues the segments on the other side of the port, once per query and call stack. */
+  private crossPort(code: Code, pending: PendingSegment<Found>, end: SegmentEnd, port: Port, path: Selectors): void {
+    const { leg, before, exit } = pending;
+    const caller = port.kind === 'caller' ? pending.callers.at(-1) : undefined;
+    const callers = callersBeyond(port, pending, end);
+    const resumed = caller &&
+      port.kind === 'caller' && { kind: 'resumed' as const, call: caller.call, index: port.index, frames: caller.frames };
+    const question: TraceQuery = [resumed || port, path];
+    const key = JSON.stringify([question, caller?.file, callers]);
+    if (this.asked.has(key)) return;
+    this.asked.add(key);
+    const legs = this.segmentsFor(code, question, port, leg.file, caller);
+    if (legs.length === 0 && !end.isSupplied) this.ends.add(end.kind);
+    for (const next of legs)
+      this.queue.push({ leg: next, before: [...before, ...end.path], exit: exit ?? this.exprInStartingFile(leg, end), callers });
+  }
+
+  private segmentsFor(
+    code: Code,
+    question: TraceQuery,
+    port: Port,
+    fromFile: string,
+    caller: EnteredCall | undefined,
+  ): readonly FileSegment<Found>[] {
+    const { name, file, local, legsIn } = this.scope;
+    const reentersStartingFile = file && (caller ? caller.file === file.path : fromFile !== file.path);
+    const own = reentersStartingFile ? legsIn(file, question, local) : [];
+    const find = parameterizedFind(name, question, legsIn);
+    if (caller && reentersStartingFile) return own;
+    const others = (caller ? code.gatherIn(caller.file, find) : gatherFor(code, port, find)) as FileSegment<Found>[];
+    return [...own, ...others.filter((other) => other.file !== fromFile && other.file !== file?.path)];
+  }
+}
+
+/** Returns the call stack after a port: entering a callee pushes, returning to the caller pops, and any other port clears it. */
+function callersBeyond(port: Port, { leg, callers }: PendingSegment<unknown>, end: SegmentEnd): readonly EnteredCall[] {
+  if (port.kind === 'result') return [...callers, { file: leg.file, call: end.id, frames: end.frames }];
+  return port.kind === 'caller' ? callers.slice(0, -1) : [];
 }
 
 const findsByKey = new Map<string, Find<unknown>>();

@@ -1,7 +1,18 @@
 /** Follows a result of a known shape, such as `{:badrpc, _}`, to the clauses that match it. */
 
 import { ancestorsOf, callsAt, callsTo, type FileFacts, fullNameOf, functionClauseOf, parentOf } from '../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, isAtom, tupleItems } from '../../elixir/ir';
+import {
+  type Arrow,
+  type Call,
+  type Clause,
+  descendants,
+  type Expr,
+  isAtom,
+  type Match,
+  type Tuple,
+  tupleItems,
+  type With,
+} from '../../elixir/ir';
 import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
 import type { Code } from '../summaries/project-code';
@@ -43,60 +54,128 @@ const containsTag = (shape: Shape, tag: string): boolean =>
 
 /** Returns the outcomes in the function of `start`, and in the file's functions that it passes the result to, nearest first. */
 export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '' }: TrackedResult): readonly Outcome[] {
-  const [outcomes, notRun]: [Outcome[], Set<Expr>] = [[], new Set()];
-  const places = new Map([[start, { at: start, shape: first, entered: [] as readonly Call[] }]]);
-  for (const [e, { at, shape, entered }] of places) {
-    if (places.size > placeLimit) return [];
-    const by = parentOf(file, e) ?? e;
-    const note = (kind: Outcome['kind'], branch?: Branch) => outcomes.push({ kind, at, by, shape, branch });
-    const go = (next: Expr, value = shape, calls = entered) =>
-      places.has(next) || places.set(next, { at: isOneOf(next.kind, 'variable', 'tuple') ? next : at, shape: value, entered: calls });
-    const takes = (pattern: Expr | undefined, guard: Expr | undefined, body: Expr, calls = entered): boolean => {
-      if (!pattern || clauseMatches({ patterns: [pattern], guard }, shape) === false) return false;
-      // A pinned pattern (`^expected`) is assumed never to match a failure.
-      if ((tupleItems(pattern)[0] ?? pattern).kind === 'unary') return false;
-      const isNamed = [...descendants(pattern), ...(guard ? descendants(guard) : [])].some((part) => isAtom(part, tag));
-      if (by.kind !== 'match' || pattern.kind !== 'variable') note(isNamed ? 'named' : 'taken', { pattern, guard, body });
-      for (const [variable, part] of variablesOf(pattern, shape))
-        if (part === shape || containsTag(part, tag)) for (const use of usesOfPattern(file, variable)) go(use, part, calls);
-      return true;
-    };
-    // If a clause has a guard, or another parameter that may not match, later clauses may receive the value too.
-    const choose = (clauses: readonly Clause[], index = 0, calls = entered): void => {
-      let isSettled = false;
-      for (const clause of clauses) {
-        if (isSettled || !takes(clause.patterns[index], clause.guard, clause.body, calls)) notRun.add(clause);
-        else isSettled = !clause.guard && clause.patterns.every(({ kind }, other) => other === index || kind === 'variable');
-      }
-      if (clauses.every((clause) => notRun.has(clause))) note('unmatched');
-    };
-    const [holder, caller, callees] = [parentOf(file, by), entered.at(-1), clausesCalledBy(file, by)];
-    if (by.kind === 'case' && by.subject === e) choose(by.clauses);
-    else if (by.kind === 'call' && callees[0]?.patterns.length === by.args.length) choose(callees, by.args.indexOf(e), [...entered, by]);
-    else if (by.kind === 'tuple' && by !== e) {
-      const items = by.items.map((item) => (item === e ? shape : shapeOfPattern(item)));
-      note('operand');
-      go(by, items);
-    } else if (by.kind === 'match') {
-      if (takes(by.pattern, undefined, by)) go(by);
-      else note('unmatched');
-    } else if (by.kind === 'arrow' && holder?.kind === 'with') {
-      const isTaken = takes(by.pattern, by.guard, holder.body);
-      if (isTaken && !by.guard) continue;
-      if (!isTaken) for (const later of [...holder.steps.slice(holder.steps.indexOf(by) + 1), holder.body]) notRun.add(later);
-      if (holder.otherwise.length > 0) choose(holder.otherwise);
-      else go(holder);
-    } else if (file.owners.has(by.id)) {
-      if (caller) go(caller, shape, entered.slice(0, -1));
-      else note('returned');
-    } else if (by.kind === 'try' && by.body === e && by.otherwise.length > 0) choose(by.otherwise);
-    else if (by.kind !== 'with' || !by.steps.includes(e)) {
-      const use = useOf(file, e);
-      if (Array.isArray(use)) for (const next of use) go(next);
-      else if (use.kind !== 'unused') note('operand');
-    }
+  const search: Search = { file, tag, outcomes: [], notRun: new Set(), visits: new Map() };
+  const { outcomes, notRun, visits } = search;
+  visits.set(start, { e: start, by: start, at: start, shape: first, entered: [] });
+  for (const visit of visits.values()) {
+    if (visits.size > placeLimit) return [];
+    visit.by = parentOf(file, visit.e) ?? visit.e;
+    followIntoParent(search, visit);
   }
   return outcomes.filter(({ at }) => at === start || ![...ancestorsOf(file, at), at].some((above) => notRun.has(above)));
+}
+
+interface Search {
+  readonly file: FileFacts;
+  readonly tag: string;
+  readonly outcomes: Outcome[];
+  /** The clauses and `with` steps that the result does not reach. */
+  readonly notRun: Set<Expr>;
+  /** The work queue, which grows while it is iterated. */
+  readonly visits: Map<Expr, Visit>;
+}
+
+/** An expression `e` that holds the result. */
+interface Visit extends Pick<Outcome, 'at' | 'shape'> {
+  readonly e: Expr;
+  /** The parent of `e`, or `e` if it has none. Set when the visit is dequeued, because the lookup costs a step. */
+  by: Expr;
+  /** The local calls that were entered, innermost last. */
+  readonly entered: readonly Call[];
+}
+
+function record({ outcomes }: Search, { at, by, shape }: Visit, kind: Outcome['kind'], branch?: Branch): void {
+  outcomes.push({ kind, at, by, shape, branch });
+}
+
+function enqueue({ visits }: Search, from: Visit, e: Expr, shape = from.shape, entered = from.entered): void {
+  if (visits.has(e)) return;
+  visits.set(e, { e, by: e, at: isOneOf(e.kind, 'variable', 'tuple') ? e : from.at, shape, entered });
+}
+
+function followIntoParent(search: Search, visit: Visit): void {
+  const { file } = search;
+  const { e, by, entered } = visit;
+  const holder = parentOf(file, by);
+  const callees = clausesCalledBy(file, by);
+  if (by.kind === 'case' && by.subject === e) matchClauses(search, visit, by.clauses);
+  else if (by.kind === 'call' && callees[0]?.patterns.length === by.args.length)
+    matchClauses(search, visit, callees, by.args.indexOf(e), [...entered, by]);
+  else if (by.kind === 'tuple' && by !== e) followTuple(search, visit, by);
+  else if (by.kind === 'match') followMatch(search, visit, by);
+  else if (by.kind === 'arrow' && holder?.kind === 'with') followWithStep(search, visit, by, holder);
+  else if (file.owners.has(by.id)) followReturn(search, visit);
+  else if (by.kind === 'try' && by.body === e && by.otherwise.length > 0) matchClauses(search, visit, by.otherwise);
+  else if (by.kind !== 'with' || !by.steps.includes(e)) followOtherUse(search, visit);
+}
+
+function followTuple(search: Search, visit: Visit, tuple: Tuple): void {
+  const items = tuple.items.map((item) => (item === visit.e ? visit.shape : shapeOfPattern(item)));
+  record(search, visit, 'operand');
+  enqueue(search, visit, tuple, items);
+}
+
+function followMatch(search: Search, visit: Visit, match: Match): void {
+  if (matchPattern(search, visit, match.pattern, undefined, match)) enqueue(search, visit, match);
+  else record(search, visit, 'unmatched');
+}
+
+function followWithStep(search: Search, visit: Visit, step: Arrow, holder: With): void {
+  const matches = matchPattern(search, visit, step.pattern, step.guard, holder.body);
+  if (matches && !step.guard) return;
+  if (!matches) for (const later of [...holder.steps.slice(holder.steps.indexOf(step) + 1), holder.body]) search.notRun.add(later);
+  if (holder.otherwise.length > 0) matchClauses(search, visit, holder.otherwise);
+  else enqueue(search, visit, holder);
+}
+
+function followReturn(search: Search, visit: Visit): void {
+  const caller = visit.entered.at(-1);
+  if (caller) enqueue(search, visit, caller, visit.shape, visit.entered.slice(0, -1));
+  else record(search, visit, 'returned');
+}
+
+function followOtherUse(search: Search, visit: Visit): void {
+  const use = useOf(search.file, visit.e);
+  if (Array.isArray(use)) for (const next of use) enqueue(search, visit, next);
+  else if (use.kind !== 'unused') record(search, visit, 'operand');
+}
+
+/** If a clause has a guard, or another parameter that may not match, later clauses may receive the value too. */
+function matchClauses(search: Search, visit: Visit, clauses: readonly Clause[], index = 0, calls = visit.entered): void {
+  const { notRun } = search;
+  let isSettled = false;
+  for (const clause of clauses) {
+    if (isSettled || !matchPattern(search, visit, clause.patterns[index], clause.guard, clause.body, calls)) notRun.add(clause);
+    else isSettled = !clause.guard && clause.patterns.every(({ kind }, other) => other === index || kind === 'variable');
+  }
+  if (clauses.every((clause) => notRun.has(clause))) record(search, visit, 'unmatched');
+}
+
+/** Returns whether the pattern may match the result. If so, records the outcome and follows the variables that it binds. */
+function matchPattern(
+  search: Search,
+  visit: Visit,
+  pattern: Expr | undefined,
+  guard: Expr | undefined,
+  body: Expr,
+  calls = visit.entered,
+): boolean {
+  const { tag } = search;
+  const { by, shape } = visit;
+  if (!pattern || clauseMatches({ patterns: [pattern], guard }, shape) === false) return false;
+  // A pinned pattern (`^expected`) is assumed never to match a failure.
+  if ((tupleItems(pattern)[0] ?? pattern).kind === 'unary') return false;
+  const isNamed = [...descendants(pattern), ...(guard ? descendants(guard) : [])].some((part) => isAtom(part, tag));
+  if (by.kind !== 'match' || pattern.kind !== 'variable') record(search, visit, isNamed ? 'named' : 'taken', { pattern, guard, body });
+  followVariables(search, visit, pattern, calls);
+  return true;
+}
+
+function followVariables(search: Search, visit: Visit, pattern: Expr, calls: readonly Call[]): void {
+  for (const [variable, part] of variablesOf(pattern, visit.shape)) {
+    if (part !== visit.shape && !containsTag(part, search.tag)) continue;
+    for (const use of usesOfPattern(search.file, variable)) enqueue(search, visit, use, part, calls);
+  }
 }
 
 /** An outcome as plain data, in the function `within`. */

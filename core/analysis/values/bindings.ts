@@ -1,7 +1,22 @@
 /** Which binding a use of a variable refers to. Elixir's bindings do not leave their branch, so each use has at most one. */
 
 import { addToGroup, type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
-import { type Call, type Clause, children, descendants, type Expr, type Fn, isAtom, type Variable } from '../../elixir/ir';
+import {
+  type Call,
+  type Clause,
+  type Cond,
+  children,
+  descendants,
+  type Expr,
+  type Fn,
+  type For,
+  type If,
+  isAtom,
+  type Receive,
+  type Try,
+  type Variable,
+  type With,
+} from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { contains, type Range } from '../../text/positions';
 
@@ -194,54 +209,22 @@ class Bindings {
         for (const clause of e.clauses) this.bindClause(clause, childScopeOf(env), (_, path) => ({ from: 'value', expr: e.subject, path }));
         return;
       case 'cond':
-        for (const clause of e.clauses) {
-          const own = childScopeOf(env);
-          for (const condition of clause.patterns) this.walk(condition, own);
-          this.walk(clause.body, own);
-        }
+        this.walkCond(e, env);
         return;
       case 'if':
-        this.walk(e.condition, env);
-        if (e.consequent) this.walk(e.consequent, childScopeOf(env));
-        if (e.alternative) this.walk(e.alternative, childScopeOf(env));
+        this.walkIf(e, env);
         return;
-      case 'with': {
-        const own = childScopeOf(env);
-        const failing: Expr[] = [];
-        for (const step of e.steps) {
-          if (step.kind === 'arrow') failing.push(step.value);
-          this.walkStep(step, own, 'value');
-        }
-        this.walk(e.body, own);
-        const only = failing.length === 1 ? failing[0] : undefined;
-        for (const clause of e.otherwise) {
-          this.bindClause(clause, childScopeOf(env), (_, path) => (only ? { from: 'value', expr: only, path } : { from: 'failure' }));
-        }
+      case 'with':
+        this.walkWith(e, env);
         return;
-      }
-      case 'for': {
-        const own = childScopeOf(env);
-        for (const step of e.steps) this.walkStep(step, own, 'element');
-        for (const option of e.options) this.walk(option.value, own);
-        const initial = e.options.find((o) => isAtom(o.key, 'reduce'))?.value;
-        for (const clause of e.clauses) {
-          this.bindClause(clause, childScopeOf(own), (_, path) => (initial ? { from: 'accumulator', initial, path } : { from: 'failure' }));
-        }
-        this.walk(e.body, childScopeOf(own));
+      case 'for':
+        this.walkFor(e, env);
         return;
-      }
       case 'receive':
-        for (const clause of e.clauses) this.bindClause(clause, childScopeOf(env), (_, path) => ({ from: 'message', path }));
-        if (e.after) {
-          this.walk(e.after.timeout, env);
-          this.walk(e.after.body, childScopeOf(env));
-        }
+        this.walkReceive(e, env);
         return;
       case 'try':
-        this.walk(e.body, childScopeOf(env));
-        for (const clause of [...e.rescue, ...e.catch]) this.bindClause(clause, childScopeOf(env), () => ({ from: 'failure' }));
-        for (const clause of e.otherwise) this.bindClause(clause, childScopeOf(env), (_, path) => ({ from: 'value', expr: e.body, path }));
-        if (e.after) this.walk(e.after, childScopeOf(env));
+        this.walkTry(e, env);
         return;
       case 'call':
         this.walkCall(e, env);
@@ -249,6 +232,60 @@ class Bindings {
       default:
         for (const child of children(e)) this.walk(child, env);
     }
+  }
+
+  private walkCond(e: Cond, env: Env): void {
+    for (const clause of e.clauses) {
+      const own = childScopeOf(env);
+      for (const condition of clause.patterns) this.walk(condition, own);
+      this.walk(clause.body, own);
+    }
+  }
+
+  private walkIf(e: If, env: Env): void {
+    this.walk(e.condition, env);
+    if (e.consequent) this.walk(e.consequent, childScopeOf(env));
+    if (e.alternative) this.walk(e.alternative, childScopeOf(env));
+  }
+
+  private walkWith(e: With, env: Env): void {
+    const own = childScopeOf(env);
+    const failing: Expr[] = [];
+    for (const step of e.steps) {
+      if (step.kind === 'arrow') failing.push(step.value);
+      this.walkStep(step, own, 'value');
+    }
+    this.walk(e.body, own);
+    const only = failing.length === 1 ? failing[0] : undefined;
+    for (const clause of e.otherwise) {
+      this.bindClause(clause, childScopeOf(env), (_, path) => (only ? { from: 'value', expr: only, path } : { from: 'failure' }));
+    }
+  }
+
+  private walkFor(e: For, env: Env): void {
+    const own = childScopeOf(env);
+    for (const step of e.steps) this.walkStep(step, own, 'element');
+    for (const option of e.options) this.walk(option.value, own);
+    const initial = e.options.find((o) => isAtom(o.key, 'reduce'))?.value;
+    for (const clause of e.clauses) {
+      this.bindClause(clause, childScopeOf(own), (_, path) => (initial ? { from: 'accumulator', initial, path } : { from: 'failure' }));
+    }
+    this.walk(e.body, childScopeOf(own));
+  }
+
+  private walkReceive(e: Receive, env: Env): void {
+    for (const clause of e.clauses) this.bindClause(clause, childScopeOf(env), (_, path) => ({ from: 'message', path }));
+    if (e.after) {
+      this.walk(e.after.timeout, env);
+      this.walk(e.after.body, childScopeOf(env));
+    }
+  }
+
+  private walkTry(e: Try, env: Env): void {
+    this.walk(e.body, childScopeOf(env));
+    for (const clause of [...e.rescue, ...e.catch]) this.bindClause(clause, childScopeOf(env), () => ({ from: 'failure' }));
+    for (const clause of e.otherwise) this.bindClause(clause, childScopeOf(env), (_, path) => ({ from: 'value', expr: e.body, path }));
+    if (e.after) this.walk(e.after, childScopeOf(env));
   }
 
   private walkStep(step: Expr, env: Env, from: 'value' | 'element'): void {

@@ -96,48 +96,76 @@ function labelOf(file: string, line: number, above: Block | undefined): Readonly
   throw new Error(`${file}:${line}: Put a label above this code, as a paragraph of its own: ${labels}.`);
 }
 
+type CaseDraft = { -readonly [Key in keyof Omit<Case, 'suggested'>]: Case[Key] } & { suggested?: Record<string, string>[] };
+
+/** A code block with its parsed label. `range` includes the label. */
+interface LabelledCode {
+  readonly label: ReturnType<typeof labelOf>;
+  readonly text: string;
+  readonly line: number;
+  readonly range: Range;
+}
+
 function caseOf(file: string, { title, heading, blocks }: Section): Case {
-  const found: { -readonly [Key in keyof Omit<Case, 'suggested'>]: Case[Key] } & { suggested?: Record<string, string>[] } = {
+  const found: CaseDraft = {
     title,
     file,
     line: heading.line,
     path: defaultPath,
     ranges: { body: { start: blocks[0]?.start ?? heading.end, end: blocks.at(-1)?.end ?? heading.end } },
   };
-  const extend = (part: 'suggested' | 'alternatives' | 'good', start: number, end: number): void => {
-    found.ranges = { ...found.ranges, [part]: { start: found.ranges[part]?.start ?? start, end } };
-  };
-  for (const [index, { token, line, start, end }] of blocks.entries()) {
-    const fail = (problem: string): never => {
-      throw new Error(`${file}:${line}: ${problem}`);
-    };
-    if (token.raw.trim() === caseSentences.emptyProject) found.project ??= {};
-    const remaining = /^A finding of `([a-z-]+)` remains\b/.exec(token.raw)?.[1];
-    if (remaining) found.remaining = remaining;
-    if (token.raw.trim() === caseSentences.noSuggestion) {
-      found.suggested = [];
-      extend('suggested', start, end);
-    }
+  for (const [index, block] of blocks.entries()) {
+    applySentence(found, block);
+    const { token, line, start, end } = block;
     if (token.type !== 'code') continue;
     const above = blocks[index - 1];
-    const { other, kind, severity, strict, path } = labelOf(file, line, above);
-    if (other !== undefined) found.project = { ...found.project, [other]: token.text };
-    else if (kind === 'Reported' || kind === 'Not reported' || kind === 'Fixed') {
-      const part = kind === 'Reported' ? 'bad' : 'good';
-      if (found[part] !== undefined) fail(`A case has one block “${kind}”. Give this one a heading of its own.`);
-      found[part] = token.text;
-      if (path !== undefined) found.path = path;
-      if (severity !== undefined) found.severity = severity as Severity;
-      if (strict !== undefined) found.strict = true;
-      if (part === 'good') extend('good', above?.start ?? start, end);
-    } else {
-      if (found.bad === undefined) fail(`“${kind}” follows the code that is reported.`);
-      found.suggested ??= [];
-      if (kind !== 'And') found.suggested.push({});
-      Object.assign(found.suggested.at(-1) ?? fail('“And” follows “Suggested” or “Or”.'), { [path ?? found.path]: token.text });
-      extend('suggested', above?.start ?? start, end);
-      if (found.suggested.length > 1) extend('alternatives', above?.start ?? start, end);
-    }
+    addCode(found, { label: labelOf(file, line, above), text: token.text, line, range: { start: above?.start ?? start, end } });
   }
   return found;
+}
+
+/** Configures the case if the block is one of the fixed sentences. */
+function applySentence(found: CaseDraft, { token, start, end }: Block): void {
+  if (token.raw.trim() === caseSentences.emptyProject) found.project ??= {};
+  const remaining = /^A finding of `([a-z-]+)` remains\b/.exec(token.raw)?.[1];
+  if (remaining) found.remaining = remaining;
+  if (token.raw.trim() === caseSentences.noSuggestion) {
+    found.suggested = [];
+    extendRange(found, 'suggested', { start, end });
+  }
+}
+
+function addCode(found: CaseDraft, code: LabelledCode): void {
+  const { other, kind } = code.label;
+  if (other !== undefined) found.project = { ...found.project, [other]: code.text };
+  else if (kind === 'Reported') setExample(found, 'bad', code);
+  else if (kind === 'Not reported' || kind === 'Fixed') setExample(found, 'good', code);
+  else addSuggestion(found, code);
+}
+
+function setExample(found: CaseDraft, part: 'bad' | 'good', { label, text, line, range }: LabelledCode): void {
+  const { kind, severity, strict, path } = label;
+  if (found[part] !== undefined) failAt(found, line, `A case has one block “${kind}”. Give this one a heading of its own.`);
+  found[part] = text;
+  if (path !== undefined) found.path = path;
+  if (severity !== undefined) found.severity = severity as Severity;
+  if (strict !== undefined) found.strict = true;
+  if (part === 'good') extendRange(found, 'good', range);
+}
+
+function addSuggestion(found: CaseDraft, { label: { kind, path }, text, line, range }: LabelledCode): void {
+  if (found.bad === undefined) failAt(found, line, `“${kind}” follows the code that is reported.`);
+  found.suggested ??= [];
+  if (kind !== 'And') found.suggested.push({});
+  Object.assign(found.suggested.at(-1) ?? failAt(found, line, '“And” follows “Suggested” or “Or”.'), { [path ?? found.path]: text });
+  extendRange(found, 'suggested', range);
+  if (found.suggested.length > 1) extendRange(found, 'alternatives', range);
+}
+
+function extendRange(found: CaseDraft, part: 'suggested' | 'alternatives' | 'good', { start, end }: Range): void {
+  found.ranges = { ...found.ranges, [part]: { start: found.ranges[part]?.start ?? start, end } };
+}
+
+function failAt({ file }: CaseDraft, line: number, problem: string): never {
+  throw new Error(`${file}:${line}: ${problem}`);
 }

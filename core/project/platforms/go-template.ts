@@ -81,28 +81,49 @@ export function render(template: readonly Node[], root: DocumentNode, definition
   function run(nodes: readonly Node[], dot: Value, variables: Map<string, Value>, depth: number): readonly OutputPiece[] {
     return nodes.flatMap((node): readonly OutputPiece[] => {
       if (node.kind === 'text') return [node.piece];
-      const { place, body, otherwise } = node;
-      const [keyword = '', ...rest] = node.words;
-      if (keyword === 'define') return [];
-      if (steps-- < 0 || depth > 40 || node.words.length > 200) return gap(place);
-      const isBlock = /^(?:if|with|range)$/.test(keyword);
-      const all = isBlock ? rest : node.words;
-      const sign = all.findIndex((word) => word === ':=' || word === '=');
-      const names = all.slice(0, Math.max(0, sign)).filter((word) => word !== ',');
-      const value = pipeline(all.slice(sign + 1), { dot, variables, depth, place });
-      if (!isTrue(value) && all.some((word) => /\.\w*env(?!ironment\b)/i.test(word.slice(0, 200)))) gap(place);
-      if (keyword !== 'range' && names[0]) variables.set(names[0], value);
-      if (!isBlock) return names.length > 0 ? [] : piecesOf(value, place);
-      if (value?.scalar === unknownMark) gap(place);
-      if (!isTrue(value)) return run(otherwise, dot, variables, depth + 1);
-      if (keyword !== 'range') return run(body, keyword === 'with' ? value : dot, variables, depth + 1);
-      const sorted = [...(value?.entries ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
-      return [...sorted, ...(value?.items ?? []).entries()].flatMap(([key, item]) => {
-        if (steps-- < 0) return [];
-        variables.set(names.at(-1) ?? '', item);
-        if (names.length > 1) variables.set(names[0] ?? '', scalarAt(value?.keys?.get(String(key)) ?? place, key));
-        return run(body, item, variables, depth + 1);
-      });
+      const { place, words } = node;
+      if (words[0] === 'define') return [];
+      if (steps-- < 0 || depth > 40 || words.length > 200) return gap(place);
+      return runAction(node, { dot, variables, depth, place });
+    });
+  }
+
+  function runAction(node: Action, scope: Scope): readonly OutputPiece[] {
+    const { variables, place } = scope;
+    const [keyword = '', ...rest] = node.words;
+    const isBlock = /^(?:if|with|range)$/.test(keyword);
+    const all = isBlock ? rest : node.words;
+    const sign = all.findIndex((word) => word === ':=' || word === '=');
+    const names = all.slice(0, Math.max(0, sign)).filter((word) => word !== ',');
+    const value = pipeline(all.slice(sign + 1), scope);
+    if (!isTrue(value) && all.some((word) => /\.\w*env(?!ironment\b)/i.test(word.slice(0, 200)))) gap(place);
+    if (keyword !== 'range' && names[0]) variables.set(names[0], value);
+    if (isBlock) return runBlock(node, value, names, scope);
+    return names.length > 0 ? [] : piecesOf(value, place);
+  }
+
+  /** Renders an `if`, `with` or `range` whose pipeline returned `value`. `names` are the variables that it declares. */
+  function runBlock({ words, body, otherwise }: Action, value: Value, names: readonly string[], scope: Scope): readonly OutputPiece[] {
+    const { dot, variables, depth, place } = scope;
+    const keyword = words[0];
+    if (value?.scalar === unknownMark) gap(place);
+    if (!isTrue(value)) return run(otherwise, dot, variables, depth + 1);
+    if (keyword !== 'range') return run(body, keyword === 'with' ? value : dot, variables, depth + 1);
+    return runRange(body, value, names, scope);
+  }
+
+  function runRange(
+    body: readonly Node[],
+    value: Value,
+    names: readonly string[],
+    { variables, depth, place }: Scope,
+  ): readonly OutputPiece[] {
+    const sorted = [...(value?.entries ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
+    return [...sorted, ...(value?.items ?? []).entries()].flatMap(([key, item]) => {
+      if (steps-- < 0) return [];
+      variables.set(names.at(-1) ?? '', item);
+      if (names.length > 1) variables.set(names[0] ?? '', scalarAt(value?.keys?.get(String(key)) ?? place, key));
+      return run(body, item, variables, depth + 1);
     });
   }
 

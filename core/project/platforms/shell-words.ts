@@ -42,43 +42,68 @@ const simplePart = /\uE000+|\uE001+|\uE002+|\$(?:[A-Za-z_]\w*|[\d@*#?$!])|[^\\'"
 
 export function expandWord(word: string, context: ExpansionContext, depth = 0): SymbolicText {
   if (depth > 10) return [opaquePart];
-  const parts: (string | UnknownPart)[] = [];
-  const add = (...more: SymbolicText): void => {
-    for (const part of more) {
-      const last = parts.at(-1);
-      if (typeof part === 'string' && typeof last === 'string') parts[parts.length - 1] = last + part;
-      else parts.push(part);
-    }
-  };
-  let quote = '';
-  for (let at = 0; at < word.length; ) {
-    simplePart.lastIndex = at;
-    const simple = simplePart.exec(word)?.[0];
-    const character = word.charAt(at);
-    let end = at + (simple?.length ?? 1);
-    if (character === nameMark) add(...context.release);
-    else if (character === versionMark) add(releaseVersion);
-    else if (character === unknownMark) add(opaquePart);
-    else if (character === quote) quote = '';
-    else if (quote === "'") add(simple ?? character);
-    else if (simple !== undefined)
-      add(...(character !== '$' ? [simple] : /^\$[A-Za-z_]/.test(simple) ? context.lookUp(simple.slice(1)) : [opaquePart]));
-    else if (quote === '' && (character === '"' || character === "'")) quote = character;
-    else if (character === '\\') {
-      const escaped = word.startsWith('\r\n', end) ? '\r\n' : word.charAt(end);
-      end += escaped.length;
-      add(escaped.endsWith('\n') ? '' : escaped);
-    } else if (character === '`') {
-      end = (word.indexOf('`', end) + 1 || word.length) as number;
-      add(substituteCommand(word.slice(at + 1, end - 1), context, depth));
-    } else if (character === '$' && /[({]/.test(word.charAt(end))) {
-      end = closingBracketIndex(word, end) + 1;
-      const inside = word.slice(at + 2, end - 1);
-      add(...(word[at + 1] === '(' ? [substituteCommand(inside, context, depth)] : expandParameter(inside, context, depth)));
-    } else add(character);
-    at = end;
+  const expansion: Expansion = { word, context, depth, parts: [], quote: '' };
+  for (let at = 0; at < word.length; ) at = expandPartAt(expansion, at);
+  return limitTextSize(expansion.parts);
+}
+
+interface Expansion {
+  readonly word: string;
+  readonly context: ExpansionContext;
+  readonly depth: number;
+  readonly parts: (string | UnknownPart)[];
+  /** The open quotation mark, or the empty string. */
+  quote: string;
+}
+
+/** Appends to `parts`, and joins adjacent literals. */
+function append(parts: Expansion['parts'], ...more: SymbolicText): void {
+  for (const part of more) {
+    const last = parts.at(-1);
+    if (typeof part === 'string' && typeof last === 'string') parts[parts.length - 1] = last + part;
+    else parts.push(part);
   }
-  return limitTextSize(parts);
+}
+
+/** Expands the part of the word that starts at `at`, and returns its end. */
+function expandPartAt(expansion: Expansion, at: number): number {
+  const { word, context, parts, quote } = expansion;
+  simplePart.lastIndex = at;
+  const simple = simplePart.exec(word)?.[0];
+  const character = word.charAt(at);
+  if (character === nameMark) append(parts, ...context.release);
+  else if (character === versionMark) append(parts, releaseVersion);
+  else if (character === unknownMark) append(parts, opaquePart);
+  else if (character === quote) expansion.quote = '';
+  else if (quote === "'") append(parts, simple ?? character);
+  else if (simple !== undefined) append(parts, ...expandTextOrVariable(simple, context));
+  else if (quote === '' && (character === '"' || character === "'")) expansion.quote = character;
+  else return expandEscapeOrSubstitution(expansion, at);
+  return at + (simple?.length ?? 1);
+}
+
+function expandTextOrVariable(text: string, context: ExpansionContext): SymbolicText {
+  if (!text.startsWith('$')) return [text];
+  return /^\$[A-Za-z_]/.test(text) ? context.lookUp(text.slice(1)) : [opaquePart];
+}
+
+/** Expands a backslash escape, backticks, `$(…)` or `${…}`, and returns its end. Any other character is literal. */
+function expandEscapeOrSubstitution({ word, context, depth, parts }: Expansion, at: number): number {
+  const character = word.charAt(at);
+  let end = at + 1;
+  if (character === '\\') {
+    const escaped = word.startsWith('\r\n', end) ? '\r\n' : word.charAt(end);
+    end += escaped.length;
+    append(parts, escaped.endsWith('\n') ? '' : escaped);
+  } else if (character === '`') {
+    end = (word.indexOf('`', end) + 1 || word.length) as number;
+    append(parts, substituteCommand(word.slice(at + 1, end - 1), context, depth));
+  } else if (character === '$' && /[({]/.test(word.charAt(end))) {
+    end = closingBracketIndex(word, end) + 1;
+    const inside = word.slice(at + 2, end - 1);
+    append(parts, ...(word[at + 1] === '(' ? [substituteCommand(inside, context, depth)] : expandParameter(inside, context, depth)));
+  } else append(parts, character);
+  return end;
 }
 
 function closingBracketIndex(word: string, start: number): number {

@@ -193,6 +193,28 @@ export function runShell(script: string, locate: (range: Range) => Place, before
   }
 
   function simple(): ConditionResult {
+    const words = readWords();
+    const rest = words.filter(({ text }) => !/^\w+\+?=/.test(text));
+    const [name = '', ...args] = rest.map(({ text }) => text);
+    if (/^(?:\[\[?|test)$/.test(name)) return test(words.slice(1, name === 'test' ? undefined : -1));
+    const inner = rest.find((_, at) => /^-[a-z]{0,5}c$/.test(rest[at - 1]?.text ?? '') && rest.slice(0, at).some(isShell));
+    if (inner && /^["']/.test(inner.text)) {
+      runInlineScript(words, inner);
+      return {};
+    }
+    applyAssignments(name, words, rest);
+    applyShellBuiltin(name, args, words);
+    const [first] = words;
+    if (!first) return {};
+    const place = locate({ start: first.start, end: words.at(-1)?.end ?? first.end });
+    if (loadsScript(name, args)) state.unread = { reason: 'a script that is loaded here may set it', place };
+    for (const arg of args) applyVariableBuiltin(name, arg, place);
+    recordCommandFlags(rest, place);
+    return { holds: constantConditions.get(name) };
+  }
+
+  /** Consumes the words of a simple command. Operators inside `[[ … ]]` do not end it. */
+  function readWords(): readonly Token[] {
     const words: Token[] = [];
     const isDouble = peek() === '[[';
     for (let token = tokens[index]; token; token = tokens[++index]) {
@@ -200,44 +222,48 @@ export function runShell(script: string, locate: (range: Range) => Place, before
       if (!isInside && /^(?:;;|&&|\|\||[\n;&|)])$/.test(token.text)) break;
       words.push(token);
     }
-    const rest = words.filter(({ text }) => !/^\w+\+?=/.test(text));
-    const [name = '', ...args] = rest.map(({ text }) => text);
-    if (/^(?:\[\[?|test)$/.test(name)) return test(words.slice(1, name === 'test' ? undefined : -1));
-    const inner = rest.find((_, at) => /^-[a-z]{0,5}c$/.test(rest[at - 1]?.text ?? '') && rest.slice(0, at).some(isShell));
-    if (inner && /^["']/.test(inner.text)) {
-      for (const word of words) assign(word, true);
-      const quoted = inner.text.slice(1, -1);
-      const text = inner.text.startsWith('"') ? quoted.replace(/\\(["$\\`])/g, '$1') : quoted;
-      const { variables, unread } = state;
-      const after = runShell(text, () => locate(inner), { variables, ...(unread && { unread }) }, around);
-      // Keep a subshell's variables only if that subshell starts the node.
-      if (/\b(?:exec|start|server|elixir|iex)\b/.test(text)) state = { ...state, ...after, variables: new Map(after.variables) };
-      return {};
-    }
-    const isExport = /^(?:export|declare|typeset)$/.test(name);
+    return words;
+  }
+
+  /** Interprets `inner`, the quoted script of `sh -c`. */
+  function runInlineScript(words: readonly Token[], inner: Token): void {
+    for (const word of words) assign(word, true);
+    const quoted = inner.text.slice(1, -1);
+    const text = inner.text.startsWith('"') ? quoted.replace(/\\(["$\\`])/g, '$1') : quoted;
+    const { variables, unread } = state;
+    const after = runShell(text, () => locate(inner), { variables, ...(unread && { unread }) }, around);
+    // Keep a subshell's variables only if that subshell starts the node.
+    if (/\b(?:exec|start|server|elixir|iex)\b/.test(text)) state = { ...state, ...after, variables: new Map(after.variables) };
+  }
+
+  /** Applies the `NAME=value` words if they outlast the command or reach the node. `rest` are the other words. */
+  function applyAssignments(name: string, words: readonly Token[], rest: readonly Token[]): void {
+    const isExport = isExportCommand(name);
     const starts = rest.some(({ text }) => /^(?:exec|start|daemon|elixir|iex)$|\/server"?$/.test(text));
     if (isExport || starts || /^(?:|readonly|local)$/.test(name)) for (const word of words) assign(word, isExport || starts);
+  }
+
+  function applyShellBuiltin(name: string, args: readonly string[], words: readonly Token[]): void {
     if (name === ':') for (const word of words) expand(word);
     if (name === 'set' && args.some((arg) => /^(?:-[a-z]{0,9}a[a-z]{0,9}|allexport)$/.test(arg))) state.exportsAll = true;
     if (name === 'exit') state.hasExited = true;
-    const [first] = words;
-    if (!first) return {};
-    const place = locate({ start: first.start, end: words.at(-1)?.end ?? first.end });
-    if (/^(?:\.|source|eval)$/.test(name) || (isExport && /^"?[$`]/.test(args[0] ?? '')))
-      state.unread = { reason: 'a script that is loaded here may set it', place };
-    for (const arg of args) {
-      const { isLocal, ...variable } = state.variables.get(arg) ?? { value: [], place };
-      if (name === 'unset' || name === 'read') state.variables.set(arg, { value: name === 'read' ? [opaquePart] : [], place });
-      else if (isExport && isLocal) state.variables.set(arg, variable);
-    }
-    if (rest.some(({ text }) => text === 'elixir' || text === 'iex')) {
-      const value = rest.flatMap((word, at) => {
-        const option = /^--(s?name|cookie|erl)$/.exec(rest[at - 1]?.text ?? '')?.[1];
-        return option === undefined ? [] : [option === 'erl' ? ' ' : ` -${option.replace('cookie', 'setcookie')} `, ...expand(word)];
-      });
-      if (value.length > 0) state.variables.set(commandFlags, { value, place });
-    }
-    return { holds: name === 'true' ? true : name === 'false' ? false : undefined };
+  }
+
+  /** Applies `unset`, `read` or `export` to the variable named `arg`. */
+  function applyVariableBuiltin(name: string, arg: string, place: Place): void {
+    const { isLocal, ...variable } = state.variables.get(arg) ?? { value: [], place };
+    if (name === 'unset' || name === 'read') state.variables.set(arg, { value: name === 'read' ? [opaquePart] : [], place });
+    else if (isExportCommand(name) && isLocal) state.variables.set(arg, variable);
+  }
+
+  function recordCommandFlags(words: readonly Token[], place: Place): void {
+    if (!words.some(({ text }) => text === 'elixir' || text === 'iex')) return;
+    const value = words.flatMap((word, at) => {
+      const option = /^--(s?name|cookie|erl)$/.exec(words[at - 1]?.text ?? '')?.[1];
+      if (option === undefined) return [];
+      return [option === 'erl' ? ' ' : ` -${option.replace('cookie', 'setcookie')} `, ...expand(word)];
+    });
+    if (value.length > 0) state.variables.set(commandFlags, { value, place });
   }
 
   function assign(word: Token, isExported: boolean): void {
@@ -271,6 +297,17 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     tokens.length > tokenLimit ? { reason: 'the script is too long to follow', place: locate({ start: 0, end: 0 }) } : state.unread;
   return { variables: state.variables, ...(unread && { unread }) };
 }
+
+const constantConditions: ReadonlyMap<string, boolean> = new Map([
+  ['true', true],
+  ['false', false],
+]);
+
+const isExportCommand = (name: string): boolean => /^(?:export|declare|typeset)$/.test(name);
+
+/** Whether the command may set variables that the script does not name, as `source` and `export $(cat .env)` do. */
+const loadsScript = (name: string, args: readonly string[]): boolean =>
+  /^(?:\.|source|eval)$/.test(name) || (isExportCommand(name) && /^"?[$`]/.test(args[0] ?? ''));
 
 const isShell = ({ text }: Token): boolean => /(?:^|\/)(?:ba|da|a|z)?sh$/.test(text);
 

@@ -39,56 +39,81 @@ const setsField = (call: Call): boolean =>
 /** Where the part `path` of a call's result comes from; undefined for a function that is not known. */
 export function resultParts(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
   const name = calledName(call).replace(/^Keyword\.(?=get|fetch|pop|update|merge|new|keys|values)/, 'Map.');
-  const [first, second, third] = call.args;
+  const [first, , third] = call.args;
   if (!first) return call.name === 'new' && (/^Map(?:Set)?\./.test(name) || isMulti(call)) ? [] : undefined;
-  const same: Part = [first, path];
-  const fromFunction = (place: Selectors) => returnedBy(file, call.args.at(-1)).flatMap((e) => partWithin(place, e, path));
-  const stored = (place: Selectors) =>
-    [stripPathPrefix(place, path)].flatMap((rest) => (rest ? withPath([first], [...pathForKey(second), ...rest]) : []));
-  if (itemKeepingFunctions.test(name)) return [same];
+  if (itemKeepingFunctions.test(name)) return [[first, path]];
   if (itemPickingFunctions.test(name)) return [[first, ['item', ...path]]];
   if (itemDroppingFunctions.test(name)) return [];
   if (isMulti(call)) return changesOf(file, call, path);
-  if (hasAnyEffect(call, 'transaction')) {
-    const result = call.name === 'transaction' || definitionOf(file, first).kind !== 'fn' ? ['1/2:ok'] : [];
-    return returnedBy(file, first).flatMap((e) => partWithin(result, e, path));
-  }
-  if (setsField(call) && call.module !== undefined && third) {
-    const place = pathForKey(second);
-    return [
-      ...(place !== mapValuesPath && place[0] === path[0] && call.name !== 'put_new' ? [] : [same]),
-      ...partWithin(place, third, path),
-    ];
-  }
+  if (hasAnyEffect(call, 'transaction')) return transactionParts(file, call, first, path);
+  if (setsField(call) && call.module !== undefined && third) return fieldWriteParts(call, first, path);
+  return (
+    mapParts(file, name, call, first, path) ?? enumerableParts(file, name, call, first, path) ?? kernelParts(file, name, call, first, path)
+  );
+}
+
+/** Traces `path` into the call's last argument, a callback whose return value ends up at `place` in the result. */
+const callbackParts = (file: FileFacts, call: Call, place: Selectors, path: Selectors): readonly Part[] =>
+  returnedBy(file, call.args.at(-1)).flatMap((e) => partWithin(place, e, path));
+
+/** Traces `path` into the map entry that the call looks up, and returns at `place` in its result. */
+function lookupParts({ args }: Call, place: Selectors, path: Selectors): readonly Part[] {
+  const rest = stripPathPrefix(place, path);
+  return rest ? withPath([args[0]], [...pathForKey(args[1]), ...rest]) : [];
+}
+
+function transactionParts(file: FileFacts, call: Call, first: Expr, path: Selectors): readonly Part[] {
+  const result = call.name === 'transaction' || definitionOf(file, first).kind !== 'fn' ? ['1/2:ok'] : [];
+  return returnedBy(file, first).flatMap((e) => partWithin(result, e, path));
+}
+
+function fieldWriteParts(call: Call, container: Expr, path: Selectors): readonly Part[] {
+  const [, key, value] = call.args;
+  const place = pathForKey(key);
+  const isOverwritten = place !== mapValuesPath && place[0] === path[0] && call.name !== 'put_new';
+  const written = partWithin(place, value, path);
+  return isOverwritten ? written : [[container, path], ...written];
+}
+
+/** Models the functions that read or update maps, keyword lists and structs. */
+function mapParts(file: FileFacts, name: string, call: Call, first: Expr, path: Selectors): readonly Part[] | undefined {
+  const [, second, third] = call.args;
   switch (name) {
     case 'Map.update':
     case 'Map.update!':
-      return [same, ...fromFunction(pathForKey(second)), ...partWithin(pathForKey(second), call.args[3] && third, path)];
-    case 'Kernel.put_in':
-    case 'Kernel.update_in': {
-      const [root, way] = accessPathOf(call) ?? [];
-      return root && way && [[root, path], ...(call.name === 'put_in' ? partWithin(way, call.args.at(-1), path) : fromFunction(way))];
-    }
-    case 'Kernel.get_in': {
-      const [root, way] = accessPathOf(call) ?? [];
-      return root && way && [[root, [...way, ...path]]];
-    }
+      return [
+        [first, path],
+        ...callbackParts(file, call, pathForKey(second), path),
+        ...partWithin(pathForKey(second), call.args[3] && third, path),
+      ];
     case 'Map.get':
     case 'Map.fetch!':
-      return [...stored([]), ...withPath([third], path)];
+      return [...lookupParts(call, [], path), ...withPath([third], path)];
     case 'Map.get_lazy':
-      return [...stored([]), ...fromFunction([])];
+      return [...lookupParts(call, [], path), ...callbackParts(file, call, [], path)];
     case 'Map.fetch':
-      return stored(['1/2:ok']);
+      return lookupParts(call, ['1/2:ok'], path);
     case 'Map.pop':
     case 'Map.pop!':
-      return [...stored(['0/2']), ...partWithin(['0/2'], third, path), ...partWithin(['1/2'], first, path)];
+      return [...lookupParts(call, ['0/2'], path), ...partWithin(['0/2'], third, path), ...partWithin(['1/2'], first, path)];
     case 'Map.keys':
     case 'Map.values':
-      return withPath(
-        [first],
-        path.length === 0 ? [] : ['item', call.name === 'keys' ? '0/2' : '1/2', ...(stripPathPrefix(['item'], path) ?? path)],
-      );
+      if (path.length === 0) return withPath([first], []);
+      return withPath([first], ['item', call.name === 'keys' ? '0/2' : '1/2', ...(stripPathPrefix(['item'], path) ?? path)]);
+    case 'Kernel.struct':
+    case 'Kernel.struct!':
+    case 'Map.merge':
+      if (third) return undefined;
+      return withPath(pairsOf(second).some(({ key }) => pathForKey(key)[0] === path[0] && path[0] !== 'item') ? [second] : call.args, path);
+    default:
+      return undefined;
+  }
+}
+
+/** Models the functions that build or fold an enumerable, or return the result of a callback. */
+function enumerableParts(file: FileFacts, name: string, call: Call, first: Expr, path: Selectors): readonly Part[] | undefined {
+  const [, second, third] = call.args;
+  switch (name) {
     case 'Enum.split_with':
     case 'Map.split_with':
       return [[first, isWildcard(path) ? path : path.slice(1)]];
@@ -96,7 +121,7 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
     case 'MapSet.new':
     case 'Enum.map':
     case 'Stream.map':
-      return second ? fromFunction(['item']) : [same];
+      return second ? callbackParts(file, call, ['item'], path) : [[first, path]];
     case 'Task.async_stream':
     case 'Task.Supervisor.async_stream':
     case 'Task.Supervisor.async_stream_nolink': {
@@ -105,27 +130,42 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
     }
     case 'MapSet.put':
     case 'List.insert_at':
-      return [same, ...partWithin(['item'], call.args.at(-1), path)];
+      return [[first, path], ...partWithin(['item'], call.args.at(-1), path)];
     case 'Enum.into':
-      return [...withPath([second], path), ...(third ? fromFunction(['item']) : [same])];
+      return [...withPath([second], path), ...(third ? callbackParts(file, call, ['item'], path) : [[first, path] as const])];
     case 'Enum.flat_map':
     case 'Kernel.then':
     case 'Agent.get':
     case 'Task.async':
-      return fromFunction([]);
+      return callbackParts(file, call, [], path);
     case 'Enum.reduce':
     case 'List.foldl':
-      return third && [...withPath([second], path), ...fromFunction([])];
+      return third && [...withPath([second], path), ...callbackParts(file, call, [], path)];
     case ':ets.foldl':
     case ':ets.foldr':
       return withPath([second, ...returnedBy(file, first)], path);
-    case 'Kernel.struct':
-    case 'Kernel.struct!':
-    case 'Map.merge':
-      if (third) return undefined;
-      return withPath(pairsOf(second).some(({ key }) => pathForKey(key)[0] === path[0] && path[0] !== 'item') ? [second] : call.args, path);
     case 'Enum.concat':
       return second ? withPath(call.args, path) : [[first, ['item', ...path]]];
+    default:
+      return undefined;
+  }
+}
+
+function kernelParts(file: FileFacts, name: string, call: Call, first: Expr, path: Selectors): readonly Part[] | undefined {
+  const second = call.args[1];
+  switch (name) {
+    case 'Kernel.put_in':
+    case 'Kernel.update_in': {
+      const [root, way] = accessPathOf(call) ?? [];
+      return (
+        root &&
+        way && [[root, path], ...(call.name === 'put_in' ? partWithin(way, call.args.at(-1), path) : callbackParts(file, call, way, path))]
+      );
+    }
+    case 'Kernel.get_in': {
+      const [root, way] = accessPathOf(call) ?? [];
+      return root && way && [[root, [...way, ...path]]];
+    }
     case 'Kernel.max':
     case 'Kernel.min':
       return withPath(call.args, path);

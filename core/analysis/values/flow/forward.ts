@@ -1,7 +1,18 @@
 /** Forward data flow within one file: follows a value to its uses. `solver/flow-onward.ts` continues into other files. */
 
 import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, children, type Expr } from '../../../elixir/ir';
+import {
+  type Access,
+  type Arrow,
+  type Call,
+  type Case,
+  type Clause,
+  children,
+  type Expr,
+  type Field,
+  type For,
+  type Match,
+} from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { usesOfPattern } from '../bindings';
 import { calledFunction, capturesOf, localCallsOf } from '../data-flow';
@@ -120,36 +131,45 @@ export function traceForward<Found>(
   }
 
   function nextOf(at: Holder): readonly Part[] {
-    const { e, path } = at;
-    const by = parentOf(file, e);
-    if (!by) return returned(e, at);
+    const by = parentOf(file, at.e);
+    if (!by) return returned(at.e, at);
     if (flow.stopAt?.(file, by, at)) return use('operand', by, at);
-    const same: readonly Part[] = [[by, path]];
+    return throughControlFlow(by, at) ?? throughOperation(by, at);
+  }
+
+  /** Returns undefined if `by` is not a control-flow construct. */
+  function throughControlFlow(by: Expr, at: Holder): readonly Part[] | undefined {
+    const { e, path } = at;
     switch (by.kind) {
       case 'block':
-        return by.body.at(-1) === e ? same : [];
+        return by.body.at(-1) === e ? [[by, path]] : [];
       case 'if':
-        return by.condition === e ? use('test', by, at) : same;
+        return by.condition === e ? use('test', by, at) : [[by, path]];
       case 'case':
-        return by.subject === e ? by.clauses.flatMap(({ patterns }) => bind(patterns[0], path, at)) : same;
+        return throughCase(by, at);
       case 'clause':
-        if (by.body === e) return same;
-        return by.guard === e || parentOf(file, by)?.kind === 'cond' ? use('test', by, at) : bind(e, path, at);
-      case 'match':
-        return by.value === e ? [...bind(by.pattern, path, at), ...same] : use('operand', by, at);
+        return throughClause(by, at);
       case 'arrow':
-        if (by.value !== e) return use('test', by, at);
-        return bind(by.pattern, parentOf(file, by)?.kind === 'for' && path.length > 0 ? stripPathPrefix(['item'], path) : path, at);
+        return throughArrow(by, at);
       case 'with':
-        return by.steps.includes(e) ? [] : same;
+        return by.steps.includes(e) ? [] : [[by, path]];
       case 'for':
-        if (by.steps.includes(e)) return e.kind === 'match' ? [] : use('test', by, at);
-        return by.body === e ? [[by, ['item', ...path]]] : e.kind === 'pair' ? [[by, path.slice(1)]] : same;
+        return throughComprehension(by, at);
       case 'receive':
-        return by.after?.timeout === e ? use('operand', by, at) : same;
+        return by.after?.timeout === e ? use('operand', by, at) : [[by, path]];
       case 'cond':
       case 'try':
-        return same;
+        return [[by, path]];
+      default:
+        return undefined;
+    }
+  }
+
+  function throughOperation(by: Expr, at: Holder): readonly Part[] {
+    const { e, path } = at;
+    switch (by.kind) {
+      case 'match':
+        return throughMatch(by, at);
       case 'fn':
         return [[by, ['result', ...path]]];
       case 'tuple':
@@ -160,13 +180,10 @@ export function traceForward<Found>(
         return [[by, [...place, ...(inner === e ? path : path.slice(1))]]];
       }
       case 'field':
-      case 'access': {
-        if (path.length === 0 || by.subject !== e) return use('operand', by, at);
-        const rest = stripPathPrefix(by.kind === 'field' ? [`.${by.name}`] : pathForKey(by.key), path);
-        return rest ? [[by, rest]] : [];
-      }
+      case 'access':
+        return throughAccess(by, at);
       case 'binary':
-        return by.operator === '++' && path.length > 0 ? same : use('operand', by, at);
+        return by.operator === '++' && path.length > 0 ? [[by, path]] : use('operand', by, at);
       case 'apply':
         return by.fun === e && path[0] === 'result' ? [[by, path.slice(1)]] : use('operand', by, at);
       case 'call':
@@ -174,6 +191,40 @@ export function traceForward<Found>(
       default:
         return use('operand', by, at);
     }
+  }
+
+  function throughCase(by: Case, at: Holder): readonly Part[] {
+    return by.subject === at.e ? by.clauses.flatMap(({ patterns }) => bind(patterns[0], at.path, at)) : [[by, at.path]];
+  }
+
+  function throughClause(by: Clause, at: Holder): readonly Part[] {
+    const { e, path } = at;
+    if (by.body === e) return [[by, path]];
+    return by.guard === e || parentOf(file, by)?.kind === 'cond' ? use('test', by, at) : bind(e, path, at);
+  }
+
+  function throughArrow(by: Arrow, at: Holder): readonly Part[] {
+    const { e, path } = at;
+    if (by.value !== e) return use('test', by, at);
+    return bind(by.pattern, parentOf(file, by)?.kind === 'for' && path.length > 0 ? stripPathPrefix(['item'], path) : path, at);
+  }
+
+  function throughComprehension(by: For, at: Holder): readonly Part[] {
+    const { e, path } = at;
+    if (by.steps.includes(e)) return e.kind === 'match' ? [] : use('test', by, at);
+    if (by.body === e) return [[by, ['item', ...path]]];
+    return [[by, e.kind === 'pair' ? path.slice(1) : path]];
+  }
+
+  function throughMatch(by: Match, at: Holder): readonly Part[] {
+    return by.value === at.e ? [...bind(by.pattern, at.path, at), [by, at.path]] : use('operand', by, at);
+  }
+
+  function throughAccess(by: Field | Access, at: Holder): readonly Part[] {
+    const { e, path } = at;
+    if (path.length === 0 || by.subject !== e) return use('operand', by, at);
+    const rest = stripPathPrefix(by.kind === 'field' ? [`.${by.name}`] : pathForKey(by.key), path);
+    return rest ? [[by, rest]] : [];
   }
 
   add(start, undefined, calls);

@@ -30,6 +30,7 @@ import {
 } from '../../../elixir/facts';
 import {
   atomOrTagOf,
+  type Binary,
   bothOrders,
   type Call,
   type Clause,
@@ -217,29 +218,43 @@ function impliesLeaderGone(file: FileFacts, e: Expr, holds: boolean, hops = hopL
   if (e.kind === 'binary') {
     if (/^(?:and|or|&&|\|\|)$/.test(e.operator))
       return impliesLeaderGone(file, e.left, holds, hops) || impliesLeaderGone(file, e.right, holds, hops);
-    if (e.operator === 'in' || e.operator === 'not in')
-      return (e.operator === 'in') !== holds && isLeaderOrNodeMembershipTest(file, e.left, e.right);
-    if (/^[<>]=?$/.test(e.operator)) return measuresSilence(file, e);
-    return /^[!=]==?$/.test(e.operator) && equalityImpliesLeaderGone(file, e.left, e.right, e.operator.startsWith('=') === holds);
+    return comparisonImpliesLeaderGone(file, e, holds);
   }
-  if (e.kind === 'call') {
-    const [first, second] = e.args;
-    if (e.name === 'is_nil' && first) return holds && mentionsRole(first);
-    if (e.name === 'member?' && first && second) return !holds && isLeaderOrNodeMembershipTest(file, second, first);
-    if (e.module === 'Node' && e.name === 'connect') return !holds;
-    if (e.module === 'Enum' && e.name === 'empty?' && first) return holds && isRivalNodeList(file, first);
-    if (e.module === 'Enum' && /^(?:all|any)\?$/.test(e.name) && ranksAgainstSelf(file, e)) return holds === (e.name === 'all?');
-  }
-  const words = [...wordsOf(e)];
-  if (words.some((word) => leaderRolePattern.test(word) || heartbeatWordPattern.test(word))) {
-    if (words.some((word) => lossWordPattern.test(word))) return holds;
-    if (words.some((word) => aliveWordPattern.test(word))) return !holds;
-    // A falsy leader value means that there is none: `if leader, do: …, else: become_leader()`.
-    const isValue = e.kind === 'variable' || e.kind === 'field' || e.kind === 'access';
-    if (isValue && mentionsRole(e) && !/^is_|\?$/.test('name' in e ? e.name : '')) return !holds;
-  }
+  const byCall = e.kind === 'call' ? callImpliesLeaderGone(file, e, holds) : undefined;
+  const verdict = byCall ?? nameImpliesLeaderGone(e, holds);
+  if (verdict !== undefined) return verdict;
   const definitions = hops > 0 ? definitionsOf(file, e).flatMap(resultsOf) : [];
   return definitions.some((definition) => impliesLeaderGone(file, definition, holds, hops - 1));
+}
+
+function comparisonImpliesLeaderGone(file: FileFacts, e: Binary, holds: boolean): boolean {
+  if (e.operator === 'in' || e.operator === 'not in')
+    return (e.operator === 'in') !== holds && isLeaderOrNodeMembershipTest(file, e.left, e.right);
+  if (/^[<>]=?$/.test(e.operator)) return measuresSilence(file, e);
+  return /^[!=]==?$/.test(e.operator) && equalityImpliesLeaderGone(file, e.left, e.right, e.operator.startsWith('=') === holds);
+}
+
+/** Returns undefined if the call is not a known predicate. */
+function callImpliesLeaderGone(file: FileFacts, e: Call, holds: boolean): boolean | undefined {
+  const [first, second] = e.args;
+  if (e.name === 'is_nil' && first) return holds && mentionsRole(first);
+  if (e.name === 'member?' && first && second) return !holds && isLeaderOrNodeMembershipTest(file, second, first);
+  if (e.module === 'Node' && e.name === 'connect') return !holds;
+  if (e.module === 'Enum' && e.name === 'empty?' && first) return holds && isRivalNodeList(file, first);
+  if (e.module === 'Enum' && /^(?:all|any)\?$/.test(e.name) && ranksAgainstSelf(file, e)) return holds === (e.name === 'all?');
+  return undefined;
+}
+
+/** Judges a condition by its name, such as `leader_alive?`. Returns undefined if the name is inconclusive. */
+function nameImpliesLeaderGone(e: Expr, holds: boolean): boolean | undefined {
+  const words = [...wordsOf(e)];
+  if (!words.some((word) => leaderRolePattern.test(word) || heartbeatWordPattern.test(word))) return undefined;
+  if (words.some((word) => lossWordPattern.test(word))) return holds;
+  if (words.some((word) => aliveWordPattern.test(word))) return !holds;
+  // A falsy leader value means that there is none: `if leader, do: …, else: become_leader()`.
+  const isValue = e.kind === 'variable' || e.kind === 'field' || e.kind === 'access';
+  if (isValue && mentionsRole(e) && !/^is_|\?$/.test('name' in e ? e.name : '')) return !holds;
+  return undefined;
 }
 
 const isLeaderOrNodeMembershipTest = (file: FileFacts, node: Expr, list: Expr): boolean =>

@@ -7,8 +7,9 @@ import { dependenciesOf, sameValue } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isResultUsed, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
-import { exprsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
 import {
+  type Call,
   calledName,
   callsBelow,
   children,
@@ -18,6 +19,7 @@ import {
   statementsOf,
   tagOf,
   tupleItems,
+  type Variable,
   valueOfPair,
 } from '../../../elixir/ir';
 import { appendItem } from '../../../lint/edits/basic';
@@ -45,48 +47,98 @@ const maxClauseSize = 1000;
 export function rowIncrementSuggestions(
   file: FileFacts,
   project: ProjectFacts | undefined,
-  { update, field, value }: FieldUpdate,
-  [test, otherTest]: readonly Expr[],
+  fieldUpdate: FieldUpdate,
+  tests: readonly Expr[],
 ): readonly Suggestion[] {
-  const [code, [changeset, options], statement] = [codeAround(file, project), update.args, statementOf(file, update)];
+  const code = codeAround(file, project);
+  const change = singleFieldChangeOf(file, fieldUpdate);
+  const increment = change && incrementOf(file, change, tests);
+  if (!increment || leavesStaleUse(file, increment)) return [];
+  const plan = planUpdateAll(code, file, project, increment);
+  return plan ? suggestUpdateAll(code, file, plan) : [];
+}
+
+/** A statement of the form `Repo.update(change(row, field: value))`. */
+interface SingleFieldChange {
+  readonly update: Call;
+  readonly row: Variable;
+  readonly field: string;
+  readonly value: Expr;
+  readonly statement: Expr;
+  readonly clause: FunctionClause;
+}
+
+/** A change whose value is `old + by` or `old - by`. `guard` is the parsed form of the check `test`. */
+interface Increment extends SingleFieldChange {
+  readonly old: Expr;
+  readonly by: Expr;
+  readonly subtracts: boolean;
+  readonly test: Expr | undefined;
+  readonly guard: Guard | undefined;
+}
+
+interface UpdateAllPlan extends Increment {
+  readonly schema: ReturnType<typeof schemaOfRow>;
+  /** The pattern that receives the update's result. */
+  readonly target: Expr | undefined;
+  /** Whether the result is used, so that the query must select the new value. */
+  readonly isUsed: boolean;
+  /** The guard as query code; empty without a guard. */
+  readonly conditions: string;
+}
+
+function singleFieldChangeOf(file: FileFacts, { update, field, value }: FieldUpdate): SingleFieldChange | undefined {
+  const [changeset, options] = update.args;
+  const statement = statementOf(file, update);
   const [row, changes] = changeset?.kind === 'call' && changeset.name === 'change' ? changeset.args : [];
   const [[pair, other], clause] = [pairsOf(changes), functionClauseOf(file, update)];
-  if (!clause || clause.ids.end - clause.ids.start > maxClauseSize) return [];
+  if (!clause || clause.ids.end - clause.ids.start > maxClauseSize) return undefined;
   if (row?.kind !== 'variable' || options || other || !value || pair?.value !== value || !isRepo(update) || !isWholeOf(statement, update))
-    return [];
+    return undefined;
+  return { update, row, field, value, statement, clause };
+}
+
+function incrementOf(file: FileFacts, change: SingleFieldChange, [test, otherTest]: readonly Expr[]): Increment | undefined {
+  const { update, field, value, statement } = change;
   const [old, by, subtracts] = termsOf(boundTo(file, value) ?? value) ?? [];
   const guard = test && guardOf(file, update, test, field);
-  if (!old || !by || fieldOf(file, old) !== field || otherTest || (test && !guard) || losesComment(file, statement.range)) return [];
-  // Any other use of the old or the new value would be stale.
+  if (!old || !by || fieldOf(file, old) !== field || otherTest || (test && !guard) || losesComment(file, statement.range)) return undefined;
+  return { ...change, old, by, subtracts: subtracts === true, test, guard };
+}
+
+/** Whether the clause uses the old or the new value outside the replaced code, where it would be stale. */
+function leavesStaleUse(file: FileFacts, { update, row, field, value, clause, test, guard }: Increment): boolean {
   const isReplaced = (e: Expr) =>
     [update, test, guard?.refusal, boundTo(file, value)].some((part) => part && contains(part.range, e.range));
   const isStale = (e: Expr) =>
     fieldOf(file, e) === field ? e.kind !== 'field' || sameValue(file, e.subject, row) : e.kind === 'variable' && sameValue(file, e, value);
   const isTested = (e: Expr) => valueOfPair(e, field)?.kind === 'integer';
-  if (exprsIn(file, clause).some((e) => (isStale(e) || isTested(e)) && !isReplaced(e))) return [];
+  return exprsIn(file, clause).some((e) => (isStale(e) || isTested(e)) && !isReplaced(e));
+}
+
+function planUpdateAll(code: Code, file: FileFacts, project: ProjectFacts | undefined, increment: Increment): UpdateAllPlan | undefined {
+  const { row, field, statement, old, guard } = increment;
   const schema = schemaOfRow(code, file, row);
-  const target =
-    statement.kind === 'match'
-      ? update.name === 'update' && tagOf(statement.pattern) === 'ok'
-        ? tupleItems(statement.pattern)[1]
-        : statement.pattern
-      : undefined;
+  const target = resultPatternOf(increment);
   const isUsed = (target && !isUnderscored(target)) || isResultUsed(file, statement);
   const conditions = guard ? conditionOfQuery(file, guard, field, 'r', old) : '';
-  if (schema.isKeyless || conditions === undefined || (isUsed && project?.dependencies.has('myxql'))) return [];
-  if (target && !statementsAfter(file, statement)[0]) return [];
-  const [macro, fresh] = [
-    queryMacro(file, update, 'from'),
-    freshName(file, update, freshName(file, update, field) === field ? field : `new_${field}`),
-  ];
-  const isDecimal = (boundTo(file, value) ?? value).kind === 'call';
-  const amount =
-    subtracts && isDecimal ? `Decimal.negate(${codeOf(file, by.range)})` : amountOf(file, { by, subtracts: subtracts === true });
-  const query = `${macro.name}(r in ${schema.name}, where: r.${schema.key} == ^${row.name}.${schema.key}${conditions && ` and ${conditions}`}${isUsed ? `, select: r.${field}` : ''})`;
-  const counted = `${query}\n|> ${prefixOf(file, update)}update_all(inc: [${field}: ${amount}]${schema.hasUpdatedAt ? ', set: [updated_at: DateTime.utc_now()]' : ''})`;
-  const [success, updated] = [isUsed ? `{1, [${fresh}]}` : '{1, _}', `%{${row.name} | ${field}: ${fresh}}`];
-  const returned = update.name === 'update' && (!target || parentOf(file, target) === statement) ? `{:ok, ${updated}}` : updated;
-  const result = !isUsed ? '' : target ? assignmentCode(codeOf(file, target.range), returned) : returned;
+  if (schema.isKeyless || conditions === undefined || (isUsed && project?.dependencies.has('myxql'))) return undefined;
+  if (target && !statementsAfter(file, statement)[0]) return undefined;
+  return { ...increment, schema, target, isUsed, conditions };
+}
+
+function resultPatternOf({ update, statement }: SingleFieldChange): Expr | undefined {
+  if (statement.kind !== 'match') return undefined;
+  return update.name === 'update' && tagOf(statement.pattern) === 'ok' ? tupleItems(statement.pattern)[1] : statement.pattern;
+}
+
+function suggestUpdateAll(code: Code, file: FileFacts, plan: UpdateAllPlan): readonly Suggestion[] {
+  const { update, row, field, statement, by, test, guard, schema, isUsed } = plan;
+  const macro = queryMacro(file, update, 'from');
+  const fresh = freshName(file, update, freshName(file, update, field) === field ? field : `new_${field}`);
+  const counted = updateAllCode(file, plan, macro);
+  const success = isUsed ? `{1, [${fresh}]}` : '{1, _}';
+  const result = resultCode(file, plan, fresh);
   const edit = guard
     ? branchOnRowCount(code, file, statement, guard, counted, success, result)
     : replaceCode(file, statement.range, [assignmentCode(success, counted), result || []].flat().join('\n\n'));
@@ -95,6 +147,22 @@ export function rowIncrementSuggestions(
   const title = guard ? 'Check and increment in one update_all' : 'Increment in the database with update_all and inc:';
   const caveat = schema.table === undefined ? 'It does not set `updated_at`.' : undefined;
   return suggestFix({ title, caveat }, ...macro.edits, ...removeUnusedCode(file, replaced, kept), edit);
+}
+
+function updateAllCode(file: FileFacts, plan: UpdateAllPlan, macro: { readonly name: string }): string {
+  const { update, row, field, value, by, subtracts, schema, isUsed, conditions } = plan;
+  const isDecimal = (boundTo(file, value) ?? value).kind === 'call';
+  const amount = subtracts && isDecimal ? `Decimal.negate(${codeOf(file, by.range)})` : amountOf(file, { by, subtracts });
+  const query = `${macro.name}(r in ${schema.name}, where: r.${schema.key} == ^${row.name}.${schema.key}${conditions && ` and ${conditions}`}${isUsed ? `, select: r.${field}` : ''})`;
+  return `${query}\n|> ${prefixOf(file, update)}update_all(inc: [${field}: ${amount}]${schema.hasUpdatedAt ? ', set: [updated_at: DateTime.utc_now()]' : ''})`;
+}
+
+/** Returns code that rebuilds the update's result, if it is used, from `fresh`, the variable that holds the new value. */
+function resultCode(file: FileFacts, { update, row, field, statement, target, isUsed }: UpdateAllPlan, fresh: string): string {
+  const updated = `%{${row.name} | ${field}: ${fresh}}`;
+  const returned = update.name === 'update' && (!target || parentOf(file, target) === statement) ? `{:ok, ${updated}}` : updated;
+  if (!isUsed) return '';
+  return target ? assignmentCode(codeOf(file, target.range), returned) : returned;
 }
 
 /** Parses `old + by`, `old - by`, `Decimal.add(old, by)` or `Decimal.sub(old, by)`. */

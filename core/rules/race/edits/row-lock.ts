@@ -55,7 +55,45 @@ const rowInsertSearch = defineCallSearch(/insert/, (code, step) => libraryOf(cod
  * they cannot be moved, and for SQLite, which has no row locks.
  */
 export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): readonly Suggestion[] {
-  const { row, update, guarded = [] } = use;
+  const source = lockableSourceOf(file, project, use);
+  const plan = source && planLock(file, project, use, source);
+  if (!plan) return [];
+  const { read, update, section } = plan;
+  const around = [...ancestorsOf(file, read ?? update)].find((e) => e.kind === 'call' && transactionOf(file, e).length > 0);
+  // Inserting a row that references this one takes a shared lock on its key. Two such transactions would then deadlock on `FOR UPDATE`.
+  const sharesKey = around && insertsBeforeSection(file, plan, around);
+  if (sharesKey && project?.dependencies.has('myxql') && !project.dependencies.has('postgrex')) return [];
+  const lock = (use.lock ?? 'FOR UPDATE').replace('UPDATE', sharesKey ? 'NO KEY UPDATE' : 'UPDATE');
+  const prefix = prefixOf(file, plan.repo);
+  const { reload, edits, directives } = lockingCode(file, plan, prefix, lock);
+  const title = `${read ? 'Lock' : 'Reload'} the row with ${lock} in a transaction`;
+  if (around) return suggestFix(title, ...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits)));
+  const deferral = canWrapInTransaction(file, plan) && deferExternalEffects(file, plan);
+  if (!deferral || (deferral.tails.length > 0 && section.exports.length > 0)) return [];
+  return suggestFix(title, ...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits, deferral)));
+}
+
+interface RowSource {
+  readonly binding: Binding | undefined;
+  /** The query that can take the lock. Without one, the row is reloaded. */
+  readonly read: Call | undefined;
+  /** A call that names the repo. */
+  readonly repo: Call;
+}
+
+interface LockPlan extends RowSource {
+  readonly code: Code;
+  readonly update: Call;
+  readonly guarded: readonly Expr[];
+  /** The source text of the row. */
+  readonly name: string;
+  readonly schema: ReturnType<typeof schemaOfRow>;
+  /** The statements that run under the lock. */
+  readonly section: Section;
+}
+
+function lockableSourceOf(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): RowSource | undefined {
+  const { row, update } = use;
   const binding = bindingOf(file, row);
   const source = binding?.source;
   const given = use.read ?? (source?.from === 'value' ? source.expr : undefined);
@@ -64,50 +102,70 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   // A reload would not refresh the fields that a pattern has already extracted from the row.
   const head = binding && parentOf(file, binding.at);
   const isTakenApart = head?.kind === 'match' && containsKind(head, 'pair');
-  if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3') || (!read && (!binding || isTakenApart)))
-    return [];
+  if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3')) return undefined;
+  if (!read && (!binding || isTakenApart)) return undefined;
   // A read through a different repo may go to a replica, which takes no lock.
-  if (read?.module && update.module && isRepo(update) && read.module !== update.module) return [];
-  const uses = binding && !read ? cachedUsesOf(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
+  if (read?.module && update.module && isRepo(update) && read.module !== update.module) return undefined;
+  return { binding, read, repo };
+}
+
+/** Finds the statements to run under the lock. Undefined if the row can be neither locked by its query nor safely reloaded. */
+function planLock(file: FileFacts, project: ProjectFacts | undefined, use: RowUse, source: RowSource): LockPlan | undefined {
+  const { row, update, guarded = [] } = use;
+  const { binding, read } = source;
+  const reloaded = read ? undefined : binding;
+  const uses = reloaded ? cachedUsesOf(reloaded, file).filter(({ range }) => range.end <= update.range.end) : [];
   const [code, name] = [codeAround(file, project), textOf(file, row.range)];
   const schema = schemaOfRow(code, file, row);
-  // The reload would overwrite a changed field, or look in another tenant's table.
-  if (!read && (isChangedInMemory(code, [[row, file]], schema.unloaded) || keywordValue(update.args.at(-1), 'prefix'))) return [];
-  if (!read && harmOfReload(code, file, update, schema.module)) return [];
-  if (uses.length > maxRowUses || (read ? dependenciesInFileOf(file, read).some(forbidsRowLock) : schema.isKeyless)) return [];
+  if (!read && !isSafeToReload(code, file, use, schema)) return undefined;
+  if (uses.length > maxRowUses || (read ? dependenciesInFileOf(file, read).some(forbidsRowLock) : schema.isKeyless)) return undefined;
   const found = sectionOf(file, [update, ...(read ? [read] : uses), ...guarded]);
   const section = found && withResult(file, found);
-  if (!section || (binding && !read && contains(section.range, binding.at.range))) return [];
+  if (!section || (reloaded && contains(section.range, reloaded.at.range))) return undefined;
+  return { ...source, code, update, guarded, name, schema, section };
+}
 
-  const around = [...ancestorsOf(file, read ?? update)].find((e) => e.kind === 'call' && transactionOf(file, e).length > 0);
-  // Inserting a row that references this one takes a shared lock on its key. Two such transactions would then deadlock on `FOR UPDATE`.
-  const sharesKey =
-    around &&
-    [...descendants(around)].some(
-      (e) => e.kind === 'call' && e.range.end <= section.range.start && findInExpr(rowInsertSearch, code, file, e),
-    );
-  if (sharesKey && project?.dependencies.has('myxql') && !project.dependencies.has('postgrex')) return [];
-  const lock = (use.lock ?? 'FOR UPDATE').replace('UPDATE', sharesKey ? 'NO KEY UPDATE' : 'UPDATE');
-  const prefix = prefixOf(file, repo);
+function isSafeToReload(code: Code, file: FileFacts, { row, update }: RowUse, schema: LockPlan['schema']): boolean {
+  // The reload would overwrite a changed field, or look in another tenant's table.
+  if (isChangedInMemory(code, [[row, file]], schema.unloaded) || keywordValue(update.args.at(-1), 'prefix')) return false;
+  return !harmOfReload(code, file, update, schema.module);
+}
+
+const insertsBeforeSection = (file: FileFacts, { code, section }: LockPlan, transaction: Expr): boolean =>
+  [...descendants(transaction)].some(
+    (e) => e.kind === 'call' && e.range.end <= section.range.start && findInExpr(rowInsertSearch, code, file, e),
+  );
+
+interface LockingCode {
+  /** The statements that reload the row. Empty if `edits` add the lock to its query. */
+  readonly reload: string;
+  readonly edits: readonly TextEdit[];
+  readonly directives: readonly TextEdit[];
+}
+
+function lockingCode(file: FileFacts, { code, read, update, name, schema }: LockPlan, prefix: string, lock: string): LockingCode {
   const macro = queryMacro(file, update, 'lock');
   const locking = read && lockedRead(file, read, lock);
   const { get, merge } = reloadCode(name, schema.key, !read && usesPrefixes(code));
   const locked = prefix + get(`${macro.name}(${schema.name}, "${lock}")`);
   const current = freshName(file, update, 'locked');
   const merged = `${current} = ${locked}\n${name} = ${merge(current, schema.name)}\n`;
-  const reload = read ? '' : schema.unloaded?.length !== 0 ? merged : `${name} = ${locked}\n`;
-  const edits = locking ? [locking.edit] : [];
-  const directives = locking?.directives ?? macro.edits;
-  const title = `${read ? 'Lock' : 'Reload'} the row with ${lock} in a transaction`;
-  if (around) return suggestFix(title, ...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits)));
+  if (locking) return { reload: '', edits: [locking.edit], directives: locking.directives };
+  return { reload: schema.unloaded?.length !== 0 ? merged : `${name} = ${locked}\n`, edits: [], directives: macro.edits };
+}
+
+function canWrapInTransaction(file: FileFacts, { code, update, section }: LockPlan): boolean {
   // A response that takes the update as an argument cannot be moved after the commit.
-  if (exprsOf(section).some((e) => e.kind === 'call' && sendsHttpResponse(e) && contains(e.range, update.range))) return [];
+  if (exprsOf(section).some((e) => e.kind === 'call' && sendsHttpResponse(e) && contains(e.range, update.range))) return false;
   // The reason of a rollback in a nested transaction would be lost.
-  if (exprsOf(section).some(isTransaction)) return [];
+  if (exprsOf(section).some(isTransaction)) return false;
   // An insert that fails in another branch would abort the transaction, and lose its error. A later `raise` would undo an insert.
   const isAlternative = (e: Expr) => e.kind === 'call' && !precedes(file, e, update) && !precedes(file, update, e) && e !== update;
   const isUndone = (e: Expr) => exprsOf(section).some((later) => raises(later) && precedes(file, e, later));
-  if (exprsOf(section).some((e) => (isAlternative(e) || isUndone(e)) && findInExpr(rowInsertSearch, code, file, e))) return [];
+  return !exprsOf(section).some((e) => (isAlternative(e) || isUndone(e)) && findInExpr(rowInsertSearch, code, file, e));
+}
+
+function deferExternalEffects(file: FileFacts, { code, read, update, guarded, section }: LockPlan): Deferral | undefined {
   const operations = [update, ...(read ? [read] : []), ...guarded.filter((e) => !precedes(file, update, e))];
   const mayActLater = (call: Call): boolean => precedes(file, update, call) && callsImpureForeignCode(code, file, call);
   const isEffect = (e: Expr): boolean =>
@@ -115,9 +173,7 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
     (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) ||
       findInExpr(externalEffectSearch, code, file, e, effectDepth) !== undefined ||
       mayActLater(e));
-  const deferral = deferEffects(file, section.statements, operations, update, isEffect);
-  if (!deferral || (deferral.tails.length > 0 && section.exports.length > 0)) return [];
-  return suggestFix(title, ...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits, deferral)));
+  return deferEffects(file, section.statements, operations, update, isEffect);
 }
 
 /**
