@@ -5,6 +5,11 @@ export function escapeMarkdown(text: string): string {
   return text.replace(/[\\`*[\]<>#|~&]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu, '\\$&').replace(/[\r\n]+/g, ' ');
 }
 
+/** Removes backslash escapes outside code spans, to show Markdown as plain text. */
+export function unescapeMarkdown(markdown: string): string {
+  return markdown.replace(/\\([\\`*[\]<>#|~&_])|`[^`]*`/g, (found: string, escaped: string | undefined) => escaped ?? found);
+}
+
 /** Escapes Markdown syntax, but keeps backtick spans as code. */
 export function proseMarkdown(text: string): string {
   return text

@@ -1,5 +1,5 @@
 /** Computes the verdict from the results of both versions, without side effects. */
-import { countWithNoun } from '../../core/text/words';
+import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import { drillLosses } from './drill-losses';
 import { raceChanges } from './race-changes';
 import type { Check, Comparison, Failure, Reason, Verdict } from './result';
@@ -46,7 +46,10 @@ export function verdictOf({ ref, before, after, problems, edited = [] }: Compari
   if (has('unknown')) return conclude('not-reproduced', 'Not reproduced: the run could not tell whether it is fixed.');
   if (fixedPairs.length === 0) return conclude('not-reproduced', `Not reproduced: no race or drill file failed at ${ref}.`);
   const rest = has('accepted') ? 'with an accepted loss of availability' : 'and nothing is worse';
-  return conclude('fixed', `Fixed: what failed at ${ref} now passes, ${rest}.`);
+  const failing = after.checks.filter(({ kind, status }) => kind === 'default' && status === 'failed').map(({ name }) => name);
+  if (failing.length === 0) return conclude('fixed', `Fixed: what failed at ${ref} now passes, ${rest}.`);
+  const remaining = `${joinWithAnd(failing)} still ${failing.length === 1 ? 'fails' : 'fail'}`;
+  return conclude('fixed', `Fixed: what your files reproduced at ${ref} now passes, ${rest}, but ${remaining}.`);
 }
 
 const failuresWithSameRule = ({ rule }: Failure, check: Check | undefined): readonly Failure[] =>

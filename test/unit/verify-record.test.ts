@@ -17,7 +17,8 @@ import { commitAndTag } from '../support/lab-versions';
 const file = 'project-learnings.md';
 const place = { path: 'test/netsplit/leader.drill.exs', line: 3 };
 
-function fixedProject(files: Readonly<Record<string, string>> = {}) {
+function fixedProject(files: Readonly<Record<string, string>> = {}, defaults: readonly Check[] = []) {
+  const notes: string[] = [];
   const root = commitAndTag('v1', { 'lib/leader.ex': 'lead()\n' });
   const changes = { 'lib/leader.ex': 'if quorum?(), do: lead()\n', [file]: '\uFEFF# Ours\r\n', ...files };
   writeProject(changes, root);
@@ -55,15 +56,22 @@ function fixedProject(files: Readonly<Record<string, string>> = {}) {
       changed: Object.keys(changes),
       isReused: false,
       problems: [],
-      before: { checks: [{ ...check, status: 'failed', failures: [failure], services: [{ what: 'leads', isProvided: true }] }] },
-      after: { checks: [{ ...check, services: [{ what: 'leads', isProvided: false }] }] },
+      before: {
+        checks: [{ ...check, status: 'failed', failures: [failure], services: [{ what: 'leads', isProvided: true }] }, ...defaults],
+      },
+      after: { checks: [{ ...check, services: [{ what: 'leads', isProvided: false }] }, ...defaults] },
     };
     const parsed = parseArguments(['--write', ...args], verifyFlags);
-    const base = knowledgeBaseOf(parsed, { cwd: root, note: (_message) => {} } as Host);
+    const base = knowledgeBaseOf(parsed, {
+      cwd: root,
+      note: (message) => {
+        notes.push(message);
+      },
+    } as Host);
     assert.ok(base);
     return recordVerifiedFix(withoutKnowledgeBase(run, base), verdictOf(run), base, parsed);
   };
-  return { root, read, edit, write, entries: () => read().match(/^## /gm)?.length };
+  return { notes, root, read, edit, write, entries: () => read().match(/^## /gm)?.length };
 }
 
 test('an entry has the failure, diff, accepted loss, limits and regression drill, and keeps CRLF and the BOM', () => {
@@ -114,4 +122,25 @@ test('an entry hides secrets and absolute paths, and escapes Markdown and HTML',
   for (const part of ['\\#\\# \\<b\\>`get`', '\\[a\\](b)', './lib/a.ex', 'token: token', 'config/prod.exs'])
     assert.ok(text.includes(part), part);
   assert.deepEqual([write([], '[a](b)'), entries()], [{ recorded: file }, 1]);
+});
+
+test('an entry names the default scenarios that were skipped or still fail', () => {
+  const statuses = [
+    ['boot', 'passed'],
+    ['meet', 'failed'],
+    ['clock', 'skipped'],
+  ] as const;
+  const defaults = statuses.map(([id, status]): Check => ({ id, kind: 'default', name: `default scenario ${id}`, status, failures: [] }));
+  const { read, write } = fixedProject({}, defaults);
+  write();
+  assert.match(read(), /^Fixed: what your files reproduced .+, but default scenario meet still fails\./m);
+  assert.match(read(), /Default scenarios: 1 failed \(meet\), 1 passed, 1 skipped \(clock\)\./);
+  assert.doesNotMatch(read(), /Other scenarios/);
+});
+
+test('the note on stderr has the title without Markdown escapes', () => {
+  const { notes, write } = fixedProject();
+  const title = 'a 2 | 1 split of [a] \\ `b \\| c`';
+  write([], `${title} (cut)`);
+  assert.deepEqual(notes, [`${file}: added “Bug investigation: ${title}”.`]);
 });

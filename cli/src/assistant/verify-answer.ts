@@ -1,8 +1,9 @@
 /** Formats the JSON of `netsplit verify` as the answer of the MCP tool `verify`. */
 import type { Place } from '../../../lab/history/place';
 import type { Check, Reason, Verdict } from '../../../lab/verify/result';
-import { countByStatus, describeStatusCounts } from '../lab/text';
+import { describeStatusCounts } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
+import { describeDefaultScenarios } from '../verify/default-scenarios';
 import { drillDetails, type JsonDrillFailure } from './drill-answer';
 import { answerLimits, truncateLines } from './lab-answer';
 import { type JsonRaceFailure, raceDetails } from './race-answer';
@@ -29,8 +30,7 @@ export function verifyAnswer(report: JsonVerify, notes: string): string {
       `${name}: ${before?.status ?? 'not run'} at ${against.ref}, now ${status}${status === 'passed' && runs > 1 ? ` ${runs} times` : ''}.`,
     ),
   );
-  const defaults = checks.flatMap(({ kind, after }) => (kind === 'default' ? after : []));
-  const amounts = describeStatusCounts(countByStatus(['failed', 'inconclusive', 'passed'], defaults));
+  const amounts = describeDefaultScenarios(checks.map(({ kind, name, after }) => ({ kind, name, status: after.status })));
   const failures = checks
     .flatMap(({ kind, before, after }) => (kind === 'default' && before?.status === 'failed' ? [] : after.failures))
     .slice(0, answerLimits.withSteps)

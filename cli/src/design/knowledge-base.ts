@@ -1,6 +1,7 @@
 /** The knowledge base: the file of the project into which decisions and investigations are written. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { unescapeMarkdown } from '../../../core/text/markdown';
 import type { SourceText } from '../../../core/workspace/files';
 import { knowledgeBases, type Section, type UpsertResult, upsert } from '../../../design/shared/learnings';
 import { bytesOf, disk, reasonOf } from '../../../host/disk';
@@ -65,7 +66,7 @@ const outcomeVerbs: Readonly<Record<UpsertResult['outcome'] | 'created', string>
 };
 
 function titleOf({ heading }: Section): string {
-  return `“${heading.replace(/^#+\s*/, '')}”`;
+  return `“${unescapeMarkdown(heading.replace(/^#+\s*/, ''))}”`;
 }
 
 function defaultKnowledgeBase(cwd: string): string {

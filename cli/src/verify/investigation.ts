@@ -10,6 +10,7 @@ import { countByStatus, describeStatusCounts } from '../lab/text';
 import { stepLines } from '../race/failure';
 import { noColours, oneLine } from '../terminal/text';
 import { changeLines } from './change';
+import { describeDefaultScenarios } from './default-scenarios';
 import { countsOf } from './json';
 import { reasonLines } from './text';
 
@@ -100,15 +101,19 @@ function evidenceLines(failure: Failure): readonly string[] {
 function resultLines(run: VerifyRun): readonly string[] {
   const { checks, tests } = run.after;
   const ids = new Set(fixedChecks(run).map(({ id }) => id));
-  const others = checks.filter(({ id }) => !ids.has(id));
+  const others = checks.filter(({ id, kind }) => kind !== 'default' && !ids.has(id));
+  const defaults = describeDefaultScenarios(checks);
   const counts = tests && countsOf(tests);
   return [
     ...checks
       .filter(({ id }) => ids.has(id))
       .map(({ name, status, runs }) => `“${name}” ${status}${runs ? ` in ${countWithNoun(runs, 'run')}` : ''}.`),
     ...(others.length > 0
-      ? [`Other scenarios: ${describeStatusCounts(countByStatus(['passed', 'failed', 'inconclusive', 'skipped'], others))}.`]
+      ? [
+          `Other scenarios of race and drill files: ${describeStatusCounts(countByStatus(['passed', 'failed', 'inconclusive', 'skipped'], others))}.`,
+        ]
       : []),
+    ...(defaults ? [`Default scenarios: ${defaults}.`] : []),
     counts ? `\`mix test\`: ${counts.passed} passed, ${counts.failed} failed.` : '`mix test` did not run.',
   ];
 }

@@ -5,6 +5,7 @@ import { commandFor, type NextStepContext } from '../lab/next-command';
 import { abbreviateList, joinParagraphs, type Row, rowLines } from '../lab/summary';
 import { countByStatus, describeStatusCounts } from '../lab/text';
 import { type Colours, oneLine } from '../terminal/text';
+import { describeDefaultScenarios } from './default-scenarios';
 import { countsOf } from './json';
 
 const maxRowsInFull = 10;
@@ -44,14 +45,14 @@ function rowsOf({ ref, before, after }: VerifyRun, isVerbose: boolean): readonly
   return [
     ...rows,
     ...groupRow('other scenarios', amounts(false)),
-    ...groupRow('default scenarios', amounts(true)),
+    ...groupRow('default scenarios', amounts(true), describeDefaultScenarios(rest)),
     ...groupRow('tests', after.tests ? countsOf(after.tests) : {}),
   ];
 }
 
-function groupRow(name: string, amounts: Readonly<Record<string, number>>): readonly Row[] {
+function groupRow(name: string, amounts: Readonly<Record<string, number>>, remark = describeStatusCounts(amounts)): readonly Row[] {
   const status = ['failed', 'inconclusive', 'passed'].find((each) => amounts[each]);
-  return status ? [{ status, name, remark: describeStatusCounts(amounts) }] : [];
+  return status ? [{ status, name, remark }] : [];
 }
 
 export function reasonLines({ reasons }: Verdict, isVerbose: boolean, shown: PathFormatter): readonly string[] {

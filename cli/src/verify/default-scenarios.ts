@@ -1,0 +1,16 @@
+/** Sums up the default scenarios of `netsplit verify`, for the terminal, the MCP answer and the record. */
+import type { Check } from '../../../lab/verify/result';
+
+type Outcome = Pick<Check, 'kind' | 'name' | 'status'>;
+
+/** Returns e.g. `1 failed (meet), 8 passed, 1 skipped (clock)`, or `''` if `checks` has no default scenario. */
+export function describeDefaultScenarios(checks: readonly Outcome[]): string {
+  const defaults = checks.filter(({ kind }) => kind === 'default');
+  return (['failed', 'inconclusive', 'passed', 'skipped'] as const)
+    .flatMap((status) => {
+      const names = defaults.filter((check) => check.status === status).map(({ name }) => name.replace('default scenario ', ''));
+      if (names.length === 0) return [];
+      return status === 'passed' ? `${names.length} passed` : `${names.length} ${status} (${names.join(', ')})`;
+    })
+    .join(', ');
+}
