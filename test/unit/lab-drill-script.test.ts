@@ -1,10 +1,13 @@
 /** How the history of a script is judged beside invariants and `observe`, and how its calls are listed. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { drillDetails } from '../../cli/src/assistant/drill-answer';
 import { judge } from '../../lab/drill/judge';
 import { answerChanges } from '../../lab/drill/picture/script';
+import type { DrillResult } from '../../lab/drill/result';
 import { rowsOf } from '../../lab/drill/script/timeline';
 import type { DrillEvent, DrillOutline, Look } from '../../lab/history/drill';
+import type { ScriptEnd } from '../../lab/history/script';
 
 const at = 0;
 const labels = ['a', 'b', 'c'];
@@ -33,17 +36,17 @@ const look = (seenBy: (node: string) => Partial<Look>): DrillEvent => ({
 const ledBy = (pid: string): DrillEvent => look((node) => (node === pid ? { names: [{ registry: 'role', name: 'leader', pid }] } : {}));
 
 /** Judges a script with these events, which come half a second apart. */
-function verdictOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline> = {}, assertions = 1): string {
+function resultOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline>, end: Partial<ScriptEnd>): DrillResult {
   const untimed: readonly DrillEvent[] = [
     { at, type: 'scenario', scenario: 'steps' },
     ...labels.map((node) => ({ at, type: 'node', node, state: 'up' }) as const),
     { at, type: 'judged', since: at, settled: true },
     ...steps,
-    { at, type: 'script-end', outcome: 'finished', place, text: '', details: [], assertions },
+    { at, type: 'script-end', outcome: 'finished', place, text: '', details: [], assertions: 0, ...end },
     { at, type: 'scenario-end', scenario: 'steps' },
   ];
   const events = untimed.map((event, index) => ({ ...event, at: index * 500, since: index * 500 }));
-  const { status, failures, scenarios } = judge({
+  return judge({
     drill: {
       id: 'steps',
       name: 'steps',
@@ -61,6 +64,10 @@ function verdictOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline> 
     clusters: [{ repetition: 1, events }],
     notes: [],
   });
+}
+
+function verdictOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline> = {}, assertions = 1): string {
+  const { status, failures, scenarios } = resultOf(steps, outline, { assertions });
   return [status, ...failures.map(({ rule }) => rule), ...scenarios.flatMap(({ reason, notes }) => reason ?? notes)].join(' ');
 }
 
@@ -131,4 +138,18 @@ test('repeated calls share a row until the answer changes or a step comes betwee
 
 test("the picture labels a call's result with its time, since the bar outlasts the call", () => {
   assert.equal(answerChanges([{ ...call('f()'), at: 7500 }])[0]?.value?.label, 'at 7.5 s, f() returns :ok');
+});
+
+test('a failed assertion counts as a check of the user’s code', () => {
+  const { coverage } = resultOf([call('Shop.all()')], {}, { outcome: 'failed', text: '`assert items == []`' });
+  assert.ok(coverage.includes('Checked of your own code: 1 expression.'));
+});
+
+test('a long timeline omits the calls of loops, but keeps the faults and writes between them', () => {
+  const loop = Array.from({ length: 30 }, (_, index) => call('Shop.count()', 'a', String(index)));
+  const write = { ...call('Shop.add(1)'), place: { ...place, line: 9 } };
+  const [failure] = resultOf([...loop, { at, type: 'step', text: 'a is cut off' }, write, ...loop], {}, { outcome: 'failed' }).failures;
+  assert.ok(failure);
+  const lines = drillDetails({ ...failure, ...place, steps: failure.steps.map((step) => ({ ...step, ...step.place })) });
+  assert.match(lines.join('\n'), /… 10 steps\n.+a is cut off\n.+Shop\.add\(1\).+\n… 10 steps\n/);
 });

@@ -3,6 +3,7 @@ import { truncateLine } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStep } from '../../../lab/drill/result';
 import type { Place } from '../../../lab/history/place';
 import type { ScriptCall } from '../../../lab/history/script';
+import { keptDrillSteps } from '../drill/kept-steps';
 import { withoutMiddle } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
 import { answerLimits, findingsAndSummary, type JsonLab, truncateLines } from './lab-answer';
@@ -42,12 +43,13 @@ export function drillAnswer(report: JsonDrills, notes: string): string {
 }
 
 export function drillDetails({ scenario, runs, steps, details }: JsonDrillFailure): readonly string[] {
-  const lines = steps.map(
-    ({ at, node, text, path, line }) => `${(at / 1000).toFixed(1)}s ${node ? `${node}: ` : ''}${text}${path ? ` ${path}:${line}` : ''}`,
-  );
+  const rows = steps.map(({ at, node, text, path, line }) => ({
+    text: `${(at / 1000).toFixed(1)}s ${node ? `${node}: ` : ''}${text}`,
+    where: path ? ` ${path}:${line}` : '',
+  }));
   return [
     `In ${scenario}, ${runs.failed} of ${runs.of} runs:`,
-    ...withoutMiddle(lines, answerLimits.steps, String),
+    ...keptDrillSteps(scenario, rows, answerLimits.steps, (text) => ({ text, where: '' })).map(({ text, where }) => text + where),
     ...truncateLines(details, answerLimits.lines),
   ];
 }

@@ -4,10 +4,11 @@ import { countWithNoun, seconds } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
 import type { PathFormatter } from '../files/shown-paths';
 import { joinParagraphs } from '../lab/summary';
-import { countByStatus, describeStatusCounts, findingHead, withoutMiddle } from '../lab/text';
+import { countByStatus, describeStatusCounts, findingHead } from '../lab/text';
 import { type Report, severities } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { type DrillFinding, drillFindingsOf } from './findings';
+import { keptDrillSteps } from './kept-steps';
 
 export const drillStatuses: readonly DrillStatus[] = ['failed', 'passed', 'survived', 'inconclusive', 'not-run'];
 
@@ -48,7 +49,7 @@ export function timelineLines(failure: DrillFailure, shown: PathFormatter, colou
     text: oneLine(text),
     where: place ? `  ${colours.dim(oneLine(`${shown(place.path)}:${place.line}`))}` : '',
   }));
-  const kept = withoutMiddle(rows, maxStepsShown, (text) => ({ time: '', node: '', text, where: '' }));
+  const kept = keptDrillSteps(failure.scenario, rows, maxStepsShown, (text) => ({ time: '', node: '', text, where: '' }));
   const widest = (part: 'time' | 'node') => Math.max(0, ...kept.map((row) => row[part].length));
   return kept.map(
     ({ time, node, text, where }) =>

@@ -16,11 +16,13 @@ export function scriptProblem({ drill }: DrillHistory, { outcome, place, text, d
   return unknown('the steps checked nothing. Add an `assert`, a `wait_until` or an invariant.');
 }
 
-/** Returns e.g. `['3 assertions']`, or `[]`. Assertions count only if the script called a node. */
+/** Returns e.g. `['3 assertions']`, or `[]`. A failed assertion counts too. Assertions count only if the script called a node. */
 export function checkedByScript({ clusters }: DrillHistory): readonly string[] {
   const counts = clusters
     .filter(({ events }) => events.some(({ type }) => type === 'script-call'))
-    .flatMap(({ events }) => events.flatMap((event) => (event.type === 'script-end' ? event.assertions : [])));
+    .flatMap(({ events }) =>
+      events.flatMap((event) => (event.type === 'script-end' ? event.assertions + Number(event.outcome === 'failed') : [])),
+    );
   const most = Math.max(0, ...counts);
   return most > 0 ? [countWithNoun(most, 'assertion')] : [];
 }
