@@ -155,8 +155,10 @@ function evidenceOf(oracle: Oracle, { run, kind, written, lostIn }: FailedVerdic
 
 function causeText({ read, write }: StaleRead, { frame, argument }: Cause, steps: readonly Step[], isRecorded: boolean): string {
   const when = write ? `by the time of \`${write.label}\`` : 'before the call returns';
-  if (!argument && read.effect !== 'read')
-    return `The other call runs between \`${read.label}\` here and ${write ? `\`${write.label}\`` : 'the next step'}.`;
+  if (!argument && read.effect !== 'read') {
+    const next = write ? `\`${write.label}\`` : 'step';
+    return `The other call runs after the \`${read.label}\` here, and before this call's next ${next}.`;
+  }
   if (!argument && isAshAction(frame.function)) return `In this action, \`${read.label}\` is stale ${when}.`;
   // The steps of an `Ecto.Multi` all point to the line that runs the transaction.
   if (!argument && runsTransaction(frame, steps)) return `This line runs a transaction whose \`${read.label}\` is stale ${when}.`;

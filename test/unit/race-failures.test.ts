@@ -421,3 +421,13 @@ test('a different subject in one schedule does not hide an extra mail in the nex
     ['warning', 'info'],
   );
 });
+
+test('the message tells two steps with the same label apart', () => {
+  const steps = ['a', 'b', 'b', 'a'].map(
+    (side): Step => ({ ...step(`${side} GenServer.call`, 'put:9'), store: 'process', effect: 'message' }),
+  );
+  const failed = failureOf(lostVote);
+  const scenario = scenarioOf({ kind: 'source', text: 'put()' });
+  const { message } = describeFailure('schedule', { ...failed, run: { ...failed.run, steps } }, scenario, { a: 'put', b: 'put' });
+  assert.match(message, /runs after the `GenServer\.call` here, and before this call's next `GenServer\.call`\.$/);
+});
