@@ -204,11 +204,15 @@ function unmetRequirements(option: Option, answers: Answers): readonly Objection
   ]);
 }
 
+/** Whether the option depends on a service, such as a database, that the user does not run yet. */
+export const needsNewService = ({ on }: Option, { runs = [] }: Answers): boolean =>
+  on !== undefined && !on.some((service) => runs.includes(service));
+
 /** Returns the score penalties that apply to an option for these answers. */
 function objections(option: Option, answers: Answers): readonly Objection[] {
   const { on, decides, keeps, near, apart, least } = option;
   const { runs = [], twice, survives, regions, alone, reads, held } = answers;
-  const isMissing = on && !on.some((service) => runs.includes(service));
+  const isMissing = needsNewService(option, answers);
   return applicableObjections([
     [
       isMissing,

@@ -398,3 +398,23 @@ test('the race-file and drill-file topics document every keyword that the parser
     }
   }
 });
+
+test('decide names the best option without a new service, and returns the generated code on request', async (t) => {
+  const config = 'import Config\nconfig :app, key: "hunter2"\n';
+  const { call } = await connect(t, directory(t, { 'mix.exs': mix, 'config/config.exs': config }));
+  const job = { kind: 'job', runs: ['none'], nodes: 3, network: 'private', twice: 'damage' };
+  const answer = async (changes: object) => (await call('decide', { ...job, ...changes })).text;
+  assert.match(await answer({}), /^Use Oban.+SQL database.+Best without a new service: `ra`.+`code: true`/s);
+  assert.doesNotMatch(await answer({ runs: ['postgres'] }), /new service/);
+  assert.match(await answer({ option: 'ra', code: true }), /Create `lib\/.+def fence.+\{:ra, /s);
+  const oban = await answer({ code: true });
+  assert.match(oban, /Add to `config\/config\.exs`/);
+  assert.doesNotMatch(oban, /hunter2|`code: true`/);
+});
+
+test('review_cluster and the drill-file topic say what they cannot show', async (t) => {
+  const { call } = await connect(t, directory(t, { 'mix.exs': mix, 'lib/a.ex': cleanSource }));
+  for (const evidence of [false, true])
+    assert.match((await call('review_cluster', { evidence })).text, /Found nothing[^#]+does not judge the application’s own protocol/);
+  assert.match((await call('explain_rule', { rule: 'drill-file' })).text, /reconnects nodes itself.+periodic job/s);
+});

@@ -76,6 +76,7 @@ export const schemas = {
     option: optionalString('Evaluate this option instead'),
     saved: optionalString('Reopen FILE.md#ID'),
     full: optionalBoolean('Add pros, cons and a plan'),
+    code: optionalBoolean('Add the generated code'),
   }),
   doctor: z.strictObject({
     text: optionalString('Log lines or shell output, of all nodes'),

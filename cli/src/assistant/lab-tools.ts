@@ -50,7 +50,7 @@ export function registerLabTools(server: McpServer, cwd: string): void {
     'drill',
     {
       description:
-        'Runs the user’s code: partitions, kills and restarts a real local cluster. Mail and HTTP are real without `offline`. Use it when you suspect a partition or failover bug. Default: all drill files, else all scenarios.',
+        'Runs the user’s code: partitions, kills and restarts a real local cluster, and reconnects it itself. Mail and HTTP are real without `offline`. Use it when you suspect a partition or failover bug. Default: all drill files, else all scenarios.',
       inputSchema: schemas.drill,
       annotations: { title: 'Run the project’s code through partitions and crashes', ...runsCodeAnnotations },
     },

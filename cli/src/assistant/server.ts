@@ -77,8 +77,10 @@ export async function serve(args: readonly string[], transport: Transport = new 
       inputSchema: schemas.decide,
       annotations: { title: 'Recommend a design', ...readOnlyAnnotations },
     },
-    handler('decide', ({ full, saved, ...situation }) =>
-      saved === undefined ? decide(cwd, situation as Situation, full) : reopenDecision(cwd, saved, situation as Situation, full),
+    handler('decide', ({ full, code, saved, ...situation }) =>
+      saved === undefined
+        ? decide(cwd, situation as Situation, { full, code })
+        : reopenDecision(cwd, saved, situation as Situation, { full, code }),
     ),
   );
 

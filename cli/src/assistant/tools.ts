@@ -36,6 +36,7 @@ import { configuredBaselines, withoutKnownFindings } from '../output/baseline';
 import { designCommandOf } from '../output/design-command';
 import { describeCoverage, findingsOf, foldedByCause, severities, suggestionsOf } from '../output/report';
 import { oneLine, printableLines } from '../terminal/text';
+import { codeMarkdown, newServiceLines } from './decide-answer';
 import { openProject } from './project';
 import { rewordForTool } from './wording';
 
@@ -101,26 +102,36 @@ function rulePage(id: string): string {
   return explainBriefly(rule);
 }
 
+const reviewLimit =
+  'This review does not judge the application’s own protocol, such as its replication or consensus. Read that code, and test it with `race` or `drill`.';
+
 export async function reviewCluster(cwd: string, path = '.', evidence = false): Promise<string> {
   const project = await openProject(cwd);
   project.assertContains(path);
   const review = await reviewOf(await projectAt(path, cwd, project), { cwd, note: () => undefined }, project);
   const document = documentOf(review);
-  return printableLines(rewordForTool(evidence ? reviewMarkdown(document, true) : answersMarkdown(document), 'review_cluster'));
+  const markdown = evidence ? reviewMarkdown(document, true) : answersMarkdown(document);
+  // The limit goes before the first section, next to the verdict that it qualifies.
+  return printableLines(rewordForTool(markdown.replace(/^## /m, `${reviewLimit}\n\n## `), 'review_cluster'));
+}
+
+interface DecisionExtras {
+  readonly full?: boolean | undefined;
+  readonly code?: boolean | undefined;
 }
 
 /**
  * Returns a short recommendation and the next question, or with `full` the whole evaluation. Answers that follow from the project's files
  * are filled in.
  */
-export async function decide(cwd: string, situation: Situation, full = false): Promise<string> {
+export async function decide(cwd: string, situation: Situation, extras: DecisionExtras = {}): Promise<string> {
   const project = await mixProjectAt(cwd);
   const known = { ...(await projectSituation(cwd)), ...situationOf(project) };
-  return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), full);
+  return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), extras);
 }
 
 /** Reopens a saved decision (`FILE.md#ID`) and applies `changes` to its answers. `changes` cannot override the saved `kind`. */
-export async function reopenDecision(cwd: string, address: string, changes: Situation, full = false): Promise<string> {
+export async function reopenDecision(cwd: string, address: string, changes: Situation, extras: DecisionExtras = {}): Promise<string> {
   const file = savedDecisionPattern.exec(address)?.[1];
   if (file === undefined) throw new Failure('`saved`: expected a Markdown file and an id, such as project-learnings.md#decision/stock.');
   (await openProject(cwd)).assertContains(file);
@@ -129,7 +140,7 @@ export async function reopenDecision(cwd: string, address: string, changes: Situ
   const texts = situations.flatMap((saved, index) => {
     const situation = validateSituation({ ...saved, ...changes, ...(saved.kind !== undefined && { kind: saved.kind }) });
     const report = reopen(situation, choices?.[index], project);
-    return [report.notice ?? [], decisionText(report, full)].flat();
+    return [report.notice ?? [], decisionText(report, extras)].flat();
   });
   return printableLines(texts.join('\n\n'));
 }
@@ -140,11 +151,13 @@ function validateSituation(situation: Situation): Situation {
   return situation;
 }
 
-const decisionText = (report: Report, full: boolean): string =>
-  report.verbatim === undefined ? rewordForTool(decisionMarkdown(report, full), 'decide') : decisionMarkdown(report, full);
+function decisionText(report: Report, { full = false, code = false }: DecisionExtras): string {
+  if (report.verbatim !== undefined) return printableLines(documentMarkdown(report));
+  const text = rewordForTool(full ? printableLines(documentMarkdown(report)) : briefDecision(report, code), 'decide');
+  return code ? `${text}\n\n${printableLines(codeMarkdown(report.code))}` : text;
+}
 
-function decisionMarkdown(report: Report, full: boolean): string {
-  if (full || report.verbatim !== undefined) return printableLines(documentMarkdown(report));
+function briefDecision(report: Report, includesCode: boolean): string {
   const { decision, selected } = report;
   const { assumed, next } = decision;
   const unfit = nothingFitsMarkdown(decision);
@@ -154,6 +167,7 @@ function decisionMarkdown(report: Report, full: boolean): string {
   return [
     sentence,
     `${name}, ${score} of 10: ${why}`,
+    ...newServiceLines(report),
     `Others: ${others.map((other) => `\`${other.option}\` ${other.score}`).join(', ')}.`,
     `CAP: ${capLabel(guarantee)}. ${guarantee.scope} ${guarantee.latency}`,
     ...(decision.capChoice ? [capChoiceText(decision.capChoice)] : []),
@@ -162,6 +176,7 @@ function decisionMarkdown(report: Report, full: boolean): string {
     ...sidesOf(selected).map(([side, happens]) => `- ${side}: ${happens}`),
     '',
     ...steps.map((step, index) => `${index + 1}. ${step}`),
+    ...(includesCode || report.code.files.length === 0 ? [] : ['Generated code: pass `code: true`.']),
     ...(next
       ? ['', `Ask next: ${formatQuestion(next)} ${assumed.find(({ question }) => question === next.id)?.otherwise ?? ''}`.trimEnd()]
       : []),

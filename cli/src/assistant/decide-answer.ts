@@ -1,0 +1,37 @@
+/** The parts of the MCP tool `decide`'s answer that concern generated code and missing services. */
+import { bullets, fencedCodeLines, languageOf } from '../../../core/text/markdown';
+import { childrenToStartText } from '../../../design/code/code';
+import { dependencyText } from '../../../design/code/mix-file';
+import type { Code } from '../../../design/code/types';
+import { optionFor, useCaseOf } from '../../../design/decide/decide';
+import type { OptionId } from '../../../design/decide/ids';
+import { kinds } from '../../../design/decide/kinds/index';
+import { minFitScore, needsNewService } from '../../../design/decide/rank';
+import type { ConsideredOption } from '../../../design/decide/types';
+import type { Report } from '../../../design/show/report';
+
+/** If the selected option needs a service that the user does not run, names the best option that needs none. */
+export function newServiceLines({ decision, selected }: Report): readonly string[] {
+  const use = useCaseOf(decision.situation);
+  if (!use) return [];
+  const addsService = ({ option }: ConsideredOption) =>
+    needsNewService(optionFor(kinds[use.kind], option as OptionId, use.answers), use.answers);
+  if (!addsService(selected)) return [];
+  const best = [decision.recommended ?? [], decision.others].flat().find((each) => each.score >= minFitScore && !addsService(each));
+  return [best ? `Best without a new service: \`${best.option}\`.` : 'Nothing fits without a new service.'];
+}
+
+/** Lists the new files and what to add to existing ones. Edited files are not quoted, because a configuration can hold secrets. */
+export function codeMarkdown(code: Code): string {
+  if (code.refused) return code.refused;
+  if (code.files.length === 0) return `There is no code for this decision. ${code.none ?? ''}`.trimEnd();
+  const block = (title: string, path: string, text: string) => [`${title} \`${path}\`:`, ...fencedCodeLines(languageOf(path), text)];
+  const settingsPaths = code.configuration.map(({ path }) => path);
+  return [
+    'Nothing was written.',
+    ...code.files.flatMap(({ path, text, edit }) => (edit || settingsPaths.includes(path) ? [] : block('Create', path, text))),
+    ...code.configuration.flatMap(({ path, text }) => block('Add to', path, text)),
+    ...(code.dependencies.length > 0 ? block('Add to `deps` in', 'mix.exs', code.dependencies.map(dependencyText).join(',\n')) : []),
+    ...bullets([childrenToStartText(code) ?? [], code.notes].flat()),
+  ].join('\n');
+}
