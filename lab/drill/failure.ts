@@ -93,12 +93,19 @@ function faultPhraseOf({ fault, scenario, problem }: DetectedProblem): string {
   return `after ${node} stops gracefully`;
 }
 
+/** Shortens a leading code span rather than the few words after it, which say what went wrong. */
+function truncateSubject(subject: string, room: number): string {
+  const [, code, rest = ''] = /^`([^`]+)`([^`]*)$/.exec(subject) ?? [];
+  if (code === undefined || rest.length > room / 2) return truncateLine(subject, room);
+  return truncateLine(`\`${truncateLine(code, room - rest.length - 2)}\`${rest}`, room);
+}
+
 /** Shortens the names until the message fits. */
 function messageOf(problem: Problem, subjects: number, occasion: string): string {
   let message = '';
   for (let room = 90; room >= 10; room -= 4) {
     const module = problem.module === undefined ? undefined : truncateLine(problem.module, room);
-    message = sentenceOf({ ...problem, module, subject: truncateLine(problem.subject, room) }, subjects, occasion);
+    message = sentenceOf({ ...problem, module, subject: truncateSubject(problem.subject, room) }, subjects, occasion);
     if (message.length <= maxMessageLength) break;
   }
   return truncateLine(message.replace(/^the /, 'The '), maxMessageLength);
@@ -110,7 +117,7 @@ const nodesMissingWritesText = (nodes: readonly string[]): string => (nodes.leng
 /** Returns the message up to its time clause, or a shorter conventional wording such as "Two leaders". */
 function headlineOf(problem: Problem, subjects: number, written: number, observe = 'the state'): string {
   const { kind, nodes, count = 0 } = problem;
-  const subject = truncateLine(problem.subject, 60);
+  const subject = truncateSubject(problem.subject, 60);
   if ((kind === 'overlap' || kind === 'true-twice') && nodes.length > 1) {
     const what = /leader/i.test(subject) ? 'leaders' : `nodes claim ${subject}`;
     return `${nodes.length === 2 ? 'Two' : nodes.length} ${what}: ${joinWithAnd(nodes)}`;

@@ -371,7 +371,13 @@ test('a scenario that could not be checked is inconclusive, with a reason', () =
   const silent = edited(lost, (event) => (event.type === 'look' && event.at > killedAt ? { ...event, answered: ['c'] } : event));
   assert.equal(reasonOf(silent), 'node b did not answer');
   const flapping: PlantedBug = { distort: (look, _, { at }) => without(look, Math.floor(at / 500) % 2 === 0 ? 'Billing' : 'Clock') };
-  assert.match(reasonOf(historyOf(baseDesign, [flapping])), /^The cluster kept changing and did not settle/);
+  assert.match(reasonOf(historyOf(baseDesign, [flapping])), /^The cluster kept changing and did not settle.+Try a longer --settle/);
+  const lastLookAt = lost.clusters[0]?.events.filter(({ type }) => type === 'look').at(-1)?.at ?? 0;
+  const periodic: PlantedBug = {
+    distort: (look, _, { at }) =>
+      Math.floor((lastLookAt - at) / 500) % 4 === 2 ? look : { ...look, names: look.names.filter(({ registry }) => registry !== 'role') },
+  };
+  assert.match(reasonOf(historyOf(baseDesign, [periodic])), /"leader" has no holder.+For a periodic job/);
   const stopped = { why: 'interrupted', message: 'Interrupted.' } as const;
   assert.equal(reasonOf({ ...edited(lost, (event) => (event.at > killedAt + 2000 ? [] : event)), stopped }), 'Interrupted.');
 });

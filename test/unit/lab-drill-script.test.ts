@@ -153,3 +153,10 @@ test('a long timeline omits the calls of loops, but keeps the faults and writes 
   const lines = drillDetails({ ...failure, ...place, steps: failure.steps.map((step) => ({ ...step, ...step.place })) });
   assert.match(lines.join('\n'), /… 10 steps\n.+a is cut off\n.+Shop\.add\(1\).+\n… 10 steps\n/);
 });
+
+test('a long condition is shortened, but not what is said about it', () => {
+  const text = `\`${'Shop.ready?() and '.repeat(9)}true\` is not true within 20.0 s`;
+  const [failure] = resultOf([call('Shop.ready?()')], {}, { outcome: 'failed', text }).failures;
+  assert.match(failure?.message ?? '', /`Shop\.ready.+…` is not true within 20\.0 s\.$/);
+  assert.match(failure?.headline ?? '', /… is not true within 20\.0 s$/);
+});

@@ -334,6 +334,9 @@ function examineOutages({ history, timeline, firstScenario, sightings, notes }: 
   }
 }
 
+const intermittentRoleAdvice =
+  'The expression must stay true on one node. For a periodic job, test which node schedules it, or count its runs in `steps`. For a slow election, raise --settle.';
+
 /**
  * Returns an inconclusive problem for a cluster that never settled but had no lasting problem. Differing views are ignored, since groups
  * with changing members never agree for long.
@@ -341,7 +344,9 @@ function examineOutages({ history, timeline, firstScenario, sightings, notes }: 
 function neverSettledProblem(problems: readonly Problem[]): Problem | undefined {
   const problem = problems.find(({ kind, key }) => kind !== 'views-differ' && key !== 'unanswered');
   if (!problem) return undefined;
-  const details = [`The cluster kept changing and did not settle: ${problem.details[0]}. Try a longer --settle.`];
+  // Only the subject of an `at_most_one` role is quoted.
+  const advice = problem.kind === 'no-leader' && problem.subject.startsWith('"') ? intermittentRoleAdvice : 'Try a longer --settle.';
+  const details = [`The cluster kept changing and did not settle: ${problem.details[0]}. ${advice}`];
   return { ...problem, kind: 'unknown', key: 'unrest', details };
 }
 
