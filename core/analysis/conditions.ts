@@ -46,7 +46,7 @@ function keyOfCondition(condition: Condition): string {
     return `${summaryKeyOf(call.function)} ${call.at} ${stepAt(call).calls} ${JSON.stringify(rest)}`;
   }
   if (!('change' in condition)) return `${unless} ${condition.cache}`;
-  // The key omits the position, since equal calls in one clause get the same answer.
+  // The key omits the position and arguments, so calls of the same function in one clause share an answer.
   return `${unless} ${condition.cache} ${summaryKeyOf(condition.change.function)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
 }
 

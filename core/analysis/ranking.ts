@@ -17,7 +17,7 @@ import { isPidOrRefName } from './values/name-words';
 import { mayComeFrom } from './values/origins';
 
 export interface Race extends Omit<CriticalSection, 'reads'> {
-  /** The read from a store. With `value` it determines the stake. A claim of a key has no `value`. */
+  /** The read from a store. Together with `value`, it determines what can be lost. `value` is absent if the write only claims a key. */
   readonly read?: Call | undefined;
   readonly value?: Expr | undefined;
   readonly key?: Expr | undefined;
@@ -97,7 +97,8 @@ export const ownProcessGuardOf = (file: FileFacts, write: Call): Guard | undefin
   isInOwnProcess(file, write) ? guardAt(file, write, 'Only the callbacks of one process run this, one at a time.') : undefined;
 
 /**
- * Suppresses a finding in a Mix task, which is run manually and so does not race. A name like a data migration only lowers the severity.
+ * Suppresses a finding in a Mix task, which is run manually. If the module or function name suggests a data migration, only lowers the
+ * severity.
  */
 export function downgradeIfOneOff<const Finding extends RankableFinding>(file: FileFacts, write: Call, finding: Finding): Finding {
   const isTask = moduleOf(file, write)?.name.startsWith('Mix.Tasks.');

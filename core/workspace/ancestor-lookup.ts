@@ -19,7 +19,7 @@ interface FolderChain {
   readonly isRepository: boolean;
 }
 
-/** `opened` are the folders that the user has opened or named. */
+/** Creates a memoized `AncestorLookup`. `opened` returns the folders that the user has opened or named. */
 export function createAncestorLookup(files: FileSystem, opened: () => readonly string[]): AncestorLookup {
   const known = new Map<string, Promise<FolderChain>>();
 

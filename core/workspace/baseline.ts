@@ -59,8 +59,8 @@ export const entryPathOf = (baseline: string, file: string): string => pathFrom(
 const codeAt = (text: string, { start, end }: Range): string => text.slice(start, end).replace(/\s+/g, ' ');
 
 /**
- * A fingerprint hashes the rule, the path, the underlined code and the number of equal findings before it, so call the returned function in
- * source order.
+ * Returns a function that hashes a finding's rule, path and underlined code, and the number of equal findings before it. Call it in source
+ * order.
  */
 export function createFingerprinter(): (rule: string, path: string, text: string, range: Range) => string {
   const seen = new Map<string, number>();
@@ -133,8 +133,8 @@ function entriesFor(
 }
 
 /**
- * Fingerprints only count equal findings, so a new `:rpc.call` above an old one would take the old one's entry, and the wrong line would be
- * reported. Each entry goes to a finding whose line is unchanged, if there is one.
+ * Moves each entry to an equal finding whose line is unchanged, if there is one. Fingerprints number equal findings in order, so a new
+ * `:rpc.call` above an old one would otherwise take the old one's entry, and the wrong line would be reported.
  */
 function reassignByLine(
   equals: readonly FindingIdentity[],

@@ -38,7 +38,10 @@ function setValue(text: string, node: Node, [key, ...rest]: readonly string[], v
   return child ? setValue(text, child, rest, value) : addProperty(text, node, key, nestUnderPath(rest, value));
 }
 
-/** Adds a first property, after any `$schema`. The library's `modify` would move comments to other properties, and reformat their lines. */
+/**
+ * Inserts a property at the start of the object, after any `$schema`. jsonc-parser's `modify` would move comments to other properties, and
+ * reformat their lines.
+ */
 function addProperty(text: string, object: Node, key: string, value: unknown): TextEdit {
   const properties = object.children ?? [];
   const comma = properties.length > 0 ? ',' : '';

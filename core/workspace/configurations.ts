@@ -33,7 +33,10 @@ export interface Configurations {
   forget(): void;
 }
 
-/** `onRead` is called with every configuration that is read, and with `undefined` when one has been deleted. */
+/**
+ * Creates the configuration cache. `onRead` is called with every configuration that is read, and with `undefined` when one has been
+ * deleted.
+ */
 export function createConfigurations(
   files: FileSystem,
   around: AncestorLookup,
@@ -62,7 +65,7 @@ export function createConfigurations(
   function parsed(file: string, text: string): ConfigurationFile {
     const { configuration, errors } = parseConfiguration(text, rules);
     if (errors.length === 0) lastGood.set(file, configuration);
-    // While a file is being edited it is invalid now and then: that must not turn every rule back on.
+    // Keep the last valid configuration, so that a syntax error during editing does not turn every rule back on.
     return { file, text, configuration: lastGood.get(file) ?? configuration, errors };
   }
 

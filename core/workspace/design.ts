@@ -15,7 +15,7 @@ export interface DesignSubject {
 
 export const designKindOf = ({ designKind, rule }: LintFinding): DesignKind | undefined => designKind ?? rule.designKind;
 
-/** The wizard takes a name of one line and at most 100 characters. An atom may hold anything. */
+/** The wizard accepts a one-line name of at most 100 characters, but a module named by an atom may contain any text. */
 const usableName = /^\P{C}{1,100}$/u;
 
 export function designNameAt({ modules }: FileFacts, range: Range): Pick<DesignSubject, 'name'> {

@@ -55,7 +55,7 @@ type MaybePromise<Value> = Value | Promise<Value>;
 /** In bytes. Larger files are assumed to be generated or data, and are never linted. */
 export const maxFileSize = limits.sourceFile.most;
 
-/** The text of a file; undefined when there is none to lint. */
+/** Returns a file's text, or undefined if it is missing, unreadable or not text. */
 export async function textOf(files: FileSystem, file: string): Promise<string | undefined> {
   const source = await files.read(file);
   return source.kind === 'text' ? source.text : undefined;

@@ -82,7 +82,7 @@ export interface FixAllResult {
 
 const maxPasses = 10;
 
-/** Fixes files until nothing changes, as one fix can make another possible. */
+/** Fixes files repeatedly, since one fix can enable another, until nothing changes or `maxPasses` is reached. */
 export async function fixAll(first: ReadonlyMap<string, LintedFile>, { isWanted, isBroken, relint }: FixOptions): Promise<FixAllResult> {
   const fixes = new Map<string, FixResult>();
   const refused = new Set<string>();

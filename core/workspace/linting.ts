@@ -81,7 +81,7 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
     project: ProjectFacts | undefined,
     options: LintOptions,
   ): LintResult {
-    // The text need not be the one that the project was read with.
+    // `text` may differ from the version that the project has read. If so, rebuild the project's facts with it.
     const current = projects.textOf(root, path) === text ? project : project && projects.withText(root, path, text);
     const answer = current && projectResultOf(withClusterSetting(current, cluster));
     const result = lintManifest({ path, text }, answer, options);

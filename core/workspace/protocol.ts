@@ -38,10 +38,13 @@ export interface FixArguments {
   readonly title: string;
 }
 
-/** Command of the client: changes a `.netsplit.json` and saves it; its argument is `ConfigureArguments`. A client without it gets an edit. */
+/**
+ * Command of the client: changes a `.netsplit.json` and saves it; its argument is `ConfigureArguments`. Clients that lack the command get a
+ * workspace edit instead.
+ */
 export const configureCommand = 'netsplit.configure';
 
-/** `disable` is the id of a rule. */
+/** A change to `.netsplit.json`. `disable` is the id of a rule to turn off. */
 export type ConfigurationChange = { readonly disable: string } | { readonly cluster: true } | { readonly baseline: string };
 
 export interface ConfigureArguments {
@@ -50,7 +53,7 @@ export interface ConfigureArguments {
   readonly change: ConfigurationChange;
 }
 
-/** Command of the server: shows its argument as a message. It follows the edit of a suggestion that has a caveat. */
+/** Command of the server: shows its argument as a message. Used to show a suggestion's caveat after its edit is applied. */
 export const caveatCommand = 'netsplit.showCaveat';
 
 /** Command of the client: runs and shows a scenario that comes with Netsplit; its argument is `SimulateArguments`. */
@@ -77,7 +80,7 @@ export const reproduceCommand = 'netsplit.reproduceRace';
 /** Command of the client: writes a drill file, opens it, and runs it unless it has a placeholder; its argument is `ReproduceArguments`. */
 export const drillFindingCommand = 'netsplit.runOnRealNodes';
 
-/** A file for `test/netsplit`. */
+/** A generated race or drill file, to be saved in `test/netsplit`. */
 export interface LabFile {
   /** The file name, without a directory. Ends in `.race.exs` or `.drill.exs`. */
   readonly name: string;
@@ -164,8 +167,8 @@ export interface FileStatus {
 export type NotLinted = 'off' | 'excluded' | 'foreign';
 
 /**
- * Request to the server, with `{}`: lint every file of the workspace now, and keep their findings up to date from then on. Answered with a `WorkspaceSummary`
- * when all of them were sent as diagnostics of the workspace; needs a client that pulls those.
+ * Request to the server, with `{}`: lint every file of the workspace, and keep the findings up to date. Returns a `WorkspaceSummary` once
+ * the findings are sent. The client must support pulling workspace diagnostics.
  */
 export const lintWorkspace = 'netsplit/lintWorkspace';
 
@@ -179,7 +182,7 @@ export interface WorkspaceSummary {
 /** Request to the server: returns the `ProjectReview` (cluster review) of the project that contains the file `{ uri }`. */
 export const reviewOfProject = 'netsplit/review';
 
-/** A review, whose paths are relative to `root`; or why there is none: there is no Mix project, or one with more than `netsplit.maxFiles` files. */
+/** A review, with paths relative to `root`. Otherwise `none` gives the reason: no Mix project, or more than `netsplit.maxFiles` files. */
 export type ProjectReview =
   | {
       readonly name: string;
@@ -202,10 +205,7 @@ export const lintedDocuments = [
   { pattern: '**/*.{Dockerfile,dockerfile,Containerfile,containerfile}' },
 ] as const;
 
-/**
- * Request to the server: returns the descriptions and findings of selected rules, for a gotcha or an investigation. `EvidenceParams` →
- * `Evidence`.
- */
+/** Request to the server: returns the descriptions and findings of selected rules. `EvidenceParams` → `Evidence`. */
 export const evidence = 'netsplit/evidence';
 
 export interface EvidenceParams {
@@ -229,7 +229,7 @@ export interface ClusterFactsParams extends FileParams {
   readonly rules: readonly string[];
 }
 
-/** Paths are relative to the URI `root`. `none` is as in `ProjectReview`. */
+/** How a project forms its cluster, with the requested findings. Paths are relative to the URI `root`. `none` is as in `ProjectReview`. */
 export type ClusterFacts =
   | {
       readonly name: string;
@@ -242,8 +242,8 @@ export type ClusterFacts =
   | { readonly none: 'noProject' | 'tooLarge' };
 
 /**
- * The legend of `textDocument/semanticTokens/full`. The server answers that request but does not announce it, so no editor asks by itself and
- * paints over its own colours. The extension asks when no other extension has a grammar for Elixir.
+ * The legend of `textDocument/semanticTokens/full`. The server does not advertise this capability, so that editors keep their own
+ * highlighting. The extension sends the request when no other extension has a grammar for Elixir.
  */
 export const semanticTokenTypes = [
   'class',

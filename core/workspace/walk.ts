@@ -23,7 +23,7 @@ export interface Walk {
   readonly unreadable: readonly { readonly folder: string; readonly reason: string }[];
   /** False if the walk exceeded `limit` or was cancelled. */
   readonly complete: boolean;
-  /** Whether the walk would skip this place below the folder, even one that did not exist at the time. */
+  /** Whether a path, even a new one, is ignored by git or lies in a skipped folder. Does not apply `wanted`. */
   leavesOut(place: string): boolean;
 }
 

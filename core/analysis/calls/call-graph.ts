@@ -48,12 +48,12 @@ export function libraryOf(code: Code, { calls, arity }: PartialStep): LibraryFun
 
 const libraryNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
 
-/** Returns the calls in a file for which `libraryOf` may have an entry. */
+/** Returns the calls in a file for which `libraryEntryOf` may have an entry. */
 export const libraryCallsIn = (file: FileSummary): readonly CallSite[] => libraryCalls(file, '');
 
 const libraryCalls = defineCallIndex('calls of libraries', ({ calls }) => (mayBeLibraryFunction(calls) ? [''] : []));
 
-/** Memo for `findLibrary`, which also resolves the functions that a project module gets by `use` of a cache library. */
+/** Memo for `findLibraryEntry`, which also resolves the functions that a project module gets by `use` of a cache library. */
 const libraryLookupMemo = onceForName<LibraryFunction | undefined>();
 
 function findLibrary(code: Code, calls: string): LibraryFunction | undefined {
@@ -92,7 +92,7 @@ export function isClauseFor({ heads }: Summary, clause: number, args: readonly T
   return shapesOverlap(own, given) && !heads.slice(0, clause).some((earlier) => shapesOverlap(earlier, given) && earlier.some(isCloser));
 }
 
-/** The message is the argument after the server's name. */
+/** Returns the constant or tag of a request's message, which is the argument after the server's name. */
 const messageOf = ({ module }: Summary, args: readonly Term[]): string | undefined =>
   args[args.findIndex(({ constant }) => constant === module) + 1]?.constant;
 
@@ -115,7 +115,7 @@ export function callersInModule(code: Code, site: CallSite): readonly CallSite[]
   );
 }
 
-/** Every call in the project that runs the function. */
+/** Returns the project's calls that resolve to the function. */
 export function callersOfFunction(code: Code, callee: Summary): readonly CallSite[] {
   const found = callersMemo(code, callee, '', () => withSeparateBudget(() => findCallers(code, callee)));
   countSteps(1 + found.length);
@@ -208,7 +208,7 @@ const spawningFunctions = new Set(
 /** A file's function summaries, by the offset of the function's name. */
 const summariesByNameOffset = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((fn) => [fn.places.name.start, fn])));
 
-/** The steps of a function in the order of the text. */
+/** Returns the start offset and index of each step of a function, sorted by offset. */
 const stepOffsetsOf = onceFor((fn: Summary) => fn.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start));
 
 /** Returns the summary of the function that contains the expression. */
@@ -266,7 +266,7 @@ export function enclosingRunnersOf(file: FileFacts, call: Call | Capture): reado
   return site ? stepAt(site).under : [];
 }
 
-/** The most functions that a walk over callers visits. The callers of code used this widely reveal nothing about it. */
+/** The most functions that a search through callers visits before it gives up. */
 export const maxFunctions = 50;
 
 /** Whether `name` is a library function of kind `what`, or a project function that passes one of its parameters to one. */
@@ -310,7 +310,10 @@ export const summaryKeyOf = ({ path, module, name, arity }: Summary): string => 
 const schemasMemo = onceForSummary<ReadonlySet<string>>();
 const noSchemas: ReadonlySet<string> = new Set();
 
-/** Returns the schemas named in the function, or in its callees, wherever a call has one of the `wanted` effects. */
+/**
+ * Returns the Ecto schemas that the function may affect: all that it names, if one of its own calls has a `wanted` effect, plus
+ * `schemasAffectedByCall` for each call.
+ */
 export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): ReadonlySet<string> {
   return schemasMemo(code, fn, `${hops} ${[...wanted].join()}`, () =>
     withSeparateBudget(() => {
@@ -321,7 +324,7 @@ export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<LibraryEf
   );
 }
 
-/** Like `schemasIn`, for a call with a `wanted` effect: the schemas of its callees, and those passed as arguments. */
+/** Returns the schemas passed as arguments, and those that the callees may affect. Empty unless the call leads to a `wanted` effect. */
 export function schemasOf(code: Code, call: PartialStep, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): ReadonlySet<string> {
   if (hops === 0 || !leadsToEffect(code, call, wanted, hops)) return noSchemas;
   const given = schemasNamed(

@@ -4,12 +4,12 @@ import { hasAnyEffect, moduleSearchWords, serviceClientModules, splitName } from
 import type { Step } from '../summaries/summary';
 import { defineCallSearch, libraryOf } from './call-graph';
 
-/** Whether the call has an external effect. An insert with `on_conflict` does not count, since it is safe to repeat. */
+/** Whether the call has an external effect. A call with an `on_conflict` option is assumed safe to repeat, and does not count. */
 export const hasExternalEffect = ({ calls, args }: Step): boolean =>
   hasAnyEffect(splitName(calls), 'asks another system', 'sends mail', 'inserts rows', 'changes rows') &&
   !('on_conflict' in (args.at(-1)?.options ?? {}));
 
-/** Matches the text of a file that names a client of another service, or one of the words. */
+/** Builds a regex that matches the module name of a known service client, or one of `words`. */
 export const clientOrWordsPattern = (...words: string[]): RegExp =>
   new RegExp([...moduleSearchWords(serviceClientModules), ...words].join('|'));
 

@@ -88,7 +88,7 @@ const returnCompositionsIn = (file: FileFacts): readonly (ValueComposition & { r
     .filter(({ kind }) => kind === 'def' || kind === 'defdelegate')
     .map((def) => ({ ...compositionOf(file, bodiesOf(def)), name: fullNameOf(def) }));
 
-/** Extends a composition with the return values of the public project functions that it calls, transitively. */
+/** Extends a composition with the return values of the public project functions that it calls, up to `maxCallDepth` calls deep. */
 export function extendAcrossFiles(code: Code, makeup: ValueComposition): ValueComposition {
   const all = [makeup];
   const seen = new Set<string>();

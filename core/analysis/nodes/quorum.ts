@@ -34,7 +34,7 @@ const divisionOperations: ReadonlySet<string> = new Set([
   '>>>',
 ]);
 
-/** How many names are followed to one definition. */
+/** The most names that are followed to their definitions in one formula. */
 const hopLimit = 6;
 
 /** The cluster sizes at which a threshold is evaluated: common ones, and large ones that distinguish a half from a third. */
@@ -75,7 +75,7 @@ export function isMajorityAfter(file: FileFacts, comparison: QuorumComparison, c
   return changed !== undefined && alwaysRequires(changed, 'majority');
 }
 
-/** The operator that differs where both sides are equal: `>=` and `>`, `<` and `<=`. */
+/** Returns the operator with the opposite strictness: swaps `>=` with `>`, and `<=` with `<`. */
 export function oppositeAtEquality({ operator }: QuorumComparison): string | undefined {
   return { '>=': '>', '>': '>=', '<=': '<', '<': '<=' }[operator];
 }
@@ -234,7 +234,7 @@ function outermostArithmetic(state: CompileState, e: Expr): Expr {
   return parent && partsOf(parent) ? outermostArithmetic(state, parent) : e;
 }
 
-/** 1 for `others + 1`, -1 for `members - 1`; zero for any other sum. */
+/** Returns the constant that is added to an unknown: 1 for `others + 1`, -1 for `members - 1`. Zero if the sum has another form. */
 function offsetOf(state: CompileState, { name, operands }: ArithmeticParts): number {
   const [left, right] = operands as [Expr, Expr];
   const [number, other] = isNumber(right) ? [right, left] : [left, right];
@@ -358,7 +358,7 @@ const readsIn = onceFor((file: FileFacts) =>
   groupBy(file.exprs, (e) => (e.kind === 'attribute' || e.kind === 'field') && `${e.kind} ${e.name}`),
 );
 
-/** Trigger: every file with a quorum decision has an identifier that contains one of these. */
+/** Trigger: the quorum rules check only files in which an identifier contains one of these. */
 export const quorumWordParts: readonly string[] = (
   'quorum majorit vote ballot elect consensus acks acked ack_ _ack confirm approv grant promise raft paxos leader cluster members member_ ' +
   'node servers server_ peers peer_ replica participant instances acceptor'

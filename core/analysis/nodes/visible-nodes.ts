@@ -31,7 +31,7 @@ export function visibleNodesOf(file: FileFacts, e: Expr): readonly Extract<Origi
 
 /** Returns the call that lists the visible nodes from which `list` is built: `for n <- [node() | Node.list()], do: {:kv, n}`. */
 export function visibleNodesBehind(file: FileFacts, list: Expr): Call | undefined {
-  // Stop at remote calls: their replies are not derived from the list of nodes that were called.
+  // Stop at remote and blocking calls: their replies are not derived from the list of nodes that were called.
   const isRemote = (e: Expr) => e.kind === 'call' && (libraryFunctionOf(e)?.waits || hasAnyEffect(e, 'runs on other nodes'));
   const origins = dependenciesInFileOf(file, list, isRemote).flatMap((e) => originsOf(file, e));
   return origins.flatMap((o) => (o.kind === 'nodes' && !o.counted && hasAnyEffect(o.at, 'lists nodes') ? o.at : []))[0];
@@ -49,7 +49,7 @@ export const shrinkageSpec = {
   },
   through: (_file, e, path) => (path.length === 0 ? sizeOperandsOf(e)?.map((part): Part => [part, []]) : undefined),
   stopAt: (file, e, path) => path.length === 0 && isStoredByInit(file, e),
-  // Without a behaviour, only the name of a field connects its reads with its writes.
+  // A public function that is no callback may get its state from anywhere, so link a field's reads to its writes by name.
   besides(file, e, [field, ...rest]) {
     const owner = field?.startsWith('.') ? parameterAt(file, e)?.owner.def : undefined;
     return field && owner?.kind === 'def' && !owner.callback ? withPath(fieldWrites(file, e, field.slice(1)), rest) : [];
@@ -106,7 +106,7 @@ export function runsOnMessage(file: FileFacts, e: Expr, ...tags: readonly string
 
 /** Returns the operands that determine the size or count of `e`. Undefined leaves the step to the solver's defaults. */
 function sizeOperandsOf(e: Expr): readonly Expr[] | undefined {
-  // A literal adds a fixed number; anything else may add the configured members.
+  // Returns the only non-literal operand. With several, returns none, since one of them may add the configured members.
   const variablePart = (parts: readonly Expr[]): readonly Expr[] => {
     const open = parts.filter((part) => part.kind !== 'integer' && (part.kind !== 'list' || part.tail));
     return open.length === 1 ? open : [];
@@ -126,7 +126,10 @@ export function votingMemberCountOf(file: FileFacts, members: Expr): number | un
   return open ? undefined : items.filter((item) => !/non_voter|promotable/.test(textOf(lookUp(item, 'membership')) ?? '')).length;
 }
 
-/** The list of all visible nodes that `list` is, or maps one to one: `[node() | Node.list()]`. Undefined where it is filtered or taken apart. */
+/**
+ * Returns the list of visible nodes, such as `[node() | Node.list()]`, that `list` equals or is mapped from. Undefined if it is filtered or
+ * destructured.
+ */
 export function visibleListBehind(file: FileFacts, list: Expr, hops = 4): Expr | undefined {
   const value = definitionOf(file, list);
   const isPart = (e: Expr): boolean => originsOf(file, e).some((o) => o.kind === 'this-node' || (o.kind === 'nodes' && o.at === e));

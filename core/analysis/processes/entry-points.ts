@@ -77,7 +77,7 @@ export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>
     (entry) => lifetimeOf(entry) !== undefined || behaviourOf(entry.function)?.per === 'pool',
   );
 
-/** Whether only the callbacks of its own module's process run an expression: no other code can get there. */
+/** Whether `e` is in a callback of a process, or in a private function that only such callbacks reach through private functions. */
 export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
   const start = summaryAround(file, e);
   const mayBeOwn = start && (start.isPrivate || start.callback !== undefined);
@@ -90,7 +90,7 @@ export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
   return entries.length > 0 && entries.every(isOwn);
 }
 
-/** Whether a person runs the function: it is in a script, a seed, a Mix task or the main module of an escript. */
+/** Whether the function is run manually: it is in a test, a script, a Mix task or the main module of an escript. */
 export function isRunByHand(code: Code, { path, module }: Summary): boolean {
   if (isTestOrScript(path) || module.startsWith('Mix.Tasks.') || code.moduleNamed(module)?.uses.some((use) => use.module === 'Mix.Task'))
     return true;

@@ -1,4 +1,4 @@
-/** Whether anything runs a piece of code. */
+/** Checks whether a function can run at all, or is dead code. */
 
 import { withSeparateBudget } from '../../elixir/step-budget';
 import { libraryFunctions } from '../../libraries/functions';

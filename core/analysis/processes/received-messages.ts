@@ -18,7 +18,7 @@ const matchedTupleShapes = onceFor((module: ModuleDef, file: FileFacts) =>
 /** The top-level namespaces of libraries with known behaviours. Their `use` injects no project-specific clauses. */
 const knownLibraryNamespaces = new Set(['Agent', 'Task', ...moduleSearchWords([...knownBehaviours.keys()])]);
 
-/** Whether clauses may come from a macro that is not known. */
+/** Whether a `use` may inject `handle_info` clauses: the used module is unknown, or its source mentions `handle_info`. */
 export function mayHaveHiddenClauses(module: ModuleDef | ModuleSummary, code?: Code): boolean {
   return module.uses.some(({ module: used }) => {
     if (knownLibraryNamespaces.has(used.replace(/\..*/, ''))) return false;

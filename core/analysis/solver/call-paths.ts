@@ -43,7 +43,7 @@ export interface CallPath<Site> {
 export interface CallPathVerdict<Site> {
   /** `unknown`: a limit cut off a path that could have changed the answer. */
   readonly answer: 'yes' | 'no' | 'unknown';
-  /** The shortest path that proves the answer; empty if no single path does. */
+  /** The shortest path that proves the answer, or for `unknown` the path that was cut off. Empty if there is no such path. */
   readonly path: readonly Site[];
   /** The nearest matching site, if the answer is yes. */
   readonly found?: Site;
@@ -137,7 +137,7 @@ type StopAt = (site: CallSite) => boolean | undefined;
 export const findOnSomeCallPath = (code: Code, call: CallSite, stopAt: StopAt, hops = maxCallDepth): CallSite | undefined =>
   someCallPath(call, { ...projectCallers(code), stopAt, limits: { hops } }).found;
 
-/** Runs `everyCallPath` over the project, up to `maxFunctions`. Returns the nearest match, or undefined for both no and unknown. */
+/** Runs `everyCallPath` over the project, up to `maxFunctionsVisited`. Returns the nearest match, or undefined for both no and unknown. */
 export const findOnEveryCallPath = (code: Code, call: CallSite, stopAt: StopAt): CallSite | undefined =>
   everyCallPath(call, { ...projectCallers(code), stopAt, limits: { functions: maxFunctions } }).found;
 

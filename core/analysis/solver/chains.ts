@@ -16,10 +16,10 @@ export interface WrapperChain {
   readonly operation: string;
 }
 
-/** `within` is the calling module, which is needed to resolve imported names. */
+/** Resolves a call to its wrapper chain. `within` is the calling module, which is needed to resolve imported names. */
 export type ChainResolver = (call: Call, within?: ModuleDef) => WrapperChain | undefined;
 
-/** Wrappers that call one another are followed this far. */
+/** The most wrappers in one chain. */
 const maxDepth = 3;
 
 /** Creates a resolver for the calls in `file`. Without a file, it knows only the wrappers that `code` provides. */

@@ -12,7 +12,7 @@ import { areAllCallsKnown, argumentsPassedTo, capturesOf, definitionsOf, localCa
 /** Whether code in another file may pass any of the function's optional arguments. */
 export type IsPassedElsewhere = (def: FunctionDef) => boolean;
 
-/** The default value of a parameter that no caller passes. */
+/** Returns a parameter's default value if no caller passes any optional argument. Undefined for `nil`, `[]` and `%{}`. */
 export function unpassedDefault(file: FileFacts, def: FunctionDef, index: number, elsewhere: IsPassedElsewhere): Expr | undefined {
   const value = defaultsOf(file, def).get(index);
   // A supervisor passes the argument of `start_link/1`.

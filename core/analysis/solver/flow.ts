@@ -38,7 +38,7 @@ export interface FlowSource<Found> {
 export interface FlowResult<Found> {
   /** `yes`: at least one source was found. `no`: every trace ends in a literal or a barrier. */
   readonly verdict: 'yes' | 'no' | 'unknown';
-  /** Sorted nearest first. */
+  /** The sources that were found, nearest first. */
   readonly sources: readonly FlowSource<Found>[];
   /** How the traces without a source ended. Empty if the value comes only from sources. */
   readonly ends: ReadonlySet<TraceEnd['kind']>;
@@ -49,11 +49,11 @@ export interface FlowResult<Found> {
 export interface ProjectFlow<Found> {
   /** Traces the part `path` of `e`; without `code`, within the file. `from` replaces the flow's sources in this file, and may be a closure. */
   into(file: FileFacts, e: Expr, code?: Code, path?: Selectors, from?: Flow<Found>['from']): FlowResult<Found>;
-  /** Like `into`, for an expression in any file, given by an id that a `find` returned. Returns only the sources. */
+  /** Like `into`, for the expression with this id in any file of the project. Returns only the sources. */
   at(code: Code, file: string, id: number, path?: Selectors): readonly Omit<FlowSource<Found>, 'expr' | 'exit'>[];
 }
 
-/** Where a trace starts in one file: at a port, at an argument of one of its calls, or at an expression. */
+/** Where a trace starts in one file: at a `FilePort`, at an argument of a call, or at an expression. */
 type TraceQuery = readonly [Port | CallerArgumentQuery | { readonly kind: 'expression'; readonly id: number }, Selectors];
 type CallerArgumentQuery = { readonly kind: 'resumed'; readonly call: number; readonly index: number; readonly frames: readonly Frame[] };
 

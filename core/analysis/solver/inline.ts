@@ -74,7 +74,10 @@ export function inline(wrapper: Wrapper, args: readonly Expr[], scope: InlineCon
   return statements.length === 0 ? body : emit({ kind: 'block', body: [...statements, body], range: at.range, id: 0 });
 }
 
-/** An argument can replace its parameter if it has no calls, or is used once and outside any closure or clause. */
+/**
+ * Whether the argument can replace parameter `name` in `body`. False if the body rebinds the name. An argument with calls or closures must
+ * be used exactly once and, unless it is itself a `fn`, outside any `fn`, `for` or clause.
+ */
 export function canSubstituteArgument(argument: Expr, name: string, body: Expr): boolean {
   const isUse = (e: Expr): boolean => e.kind === 'variable' && e.name === name;
   const parts = [...descendants(body)];

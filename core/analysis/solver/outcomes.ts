@@ -78,7 +78,7 @@ interface Search {
 /** An expression `e` that holds the result. */
 interface Visit extends Pick<Outcome, 'at' | 'shape'> {
   readonly e: Expr;
-  /** The parent of `e`, or `e` if it has none. Set when the visit is dequeued, because the lookup costs a step. */
+  /** The parent of `e`, or `e` if it has none. Set only when the visit is dequeued, because the lookup counts against the step budget. */
   by: Expr;
   /** The local calls that were entered, innermost last. */
   readonly entered: readonly Call[];
@@ -140,7 +140,10 @@ function followOtherUse(search: Search, visit: Visit): void {
   else if (use.kind !== 'unused') record(search, visit, 'operand');
 }
 
-/** If a clause has a guard, or another parameter that may not match, later clauses may receive the value too. */
+/**
+ * Matches the result against the clauses in order. After a clause with a guard, or with another parameter that may not match, later clauses
+ * may receive the value too.
+ */
 function matchClauses(search: Search, visit: Visit, clauses: readonly Clause[], index = 0, calls = visit.entered): void {
   const { notRun } = search;
   let isSettled = false;
@@ -163,7 +166,7 @@ function matchPattern(
   const { tag } = search;
   const { by, shape } = visit;
   if (!pattern || clauseMatches({ patterns: [pattern], guard }, shape) === false) return false;
-  // A pinned pattern (`^expected`) is assumed never to match a failure.
+  // A pinned pattern (`^expected`) is assumed not to match the tracked result.
   if ((tupleItems(pattern)[0] ?? pattern).kind === 'unary') return false;
   const isNamed = [...descendants(pattern), ...(guard ? descendants(guard) : [])].some((part) => isAtom(part, tag));
   if (by.kind !== 'match' || pattern.kind !== 'variable') record(search, visit, isNamed ? 'named' : 'taken', { pattern, guard, body });

@@ -1,6 +1,6 @@
 /**
  * Keeps memoized results across keystrokes. Consecutive edits to one file (an edit run) share the results that did not read that file, as
- * long as it defines the same modules, has no macro, and matches no search that it did not match before.
+ * long as it defines the same modules, has no `__using__` macro, and matches no search that it did not match before.
  */
 
 import { type Memo, noteRead, type Read } from '../../incremental/reads';

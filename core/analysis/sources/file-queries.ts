@@ -1,6 +1,6 @@
 /**
- * The registry of questions and searches, through which all cross-file reads go. They are named so that a later run can repeat them on a
- * changed file and check its cached results.
+ * The registry of `FileQuestion`s (queries on one file) and `FileSearch`es (filters over files). They are named so that a later run can
+ * repeat them on a changed file, to check whether its cached results are still valid.
  */
 
 import type { FileQuestion, FileSearch } from './source-file';

@@ -92,7 +92,7 @@ const placeholderUserModule = '__MODULE__';
 /** Bounds the cost of `use Module, :atom`: the macro's file is lowered once for each `quote` that an atom selects. */
 const maxQuotesPerFile = 100;
 
-/** Macros that use one another are followed this far. */
+/** The maximum depth of nested `use`s that is expanded. */
 const maxMacroDepth = 3;
 
 function injectedDefinitionsIn(file: FileFacts | undefined, [module, which]: Use): UseExpansion | undefined {
@@ -106,7 +106,10 @@ function injectedDefinitionsIn(file: FileFacts | undefined, [module, which]: Use
   };
 }
 
-/** Returns the start offsets of the `quote`s that the macro certainly returns. A `quote` inside a branch is ignored. */
+/**
+ * Returns the start offsets of the `quote`s that end `__using__`, the function named `which`, and the helpers that these unquote. A `quote`
+ * inside a branch is ignored.
+ */
 function quotesOf(file: FileFacts, name: string, which: string | undefined): ReadonlySet<number> {
   const functions = file.modules.find((module) => module.name === name)?.functions ?? [];
   const clausesOf = (wanted: string | undefined, arity: number) =>

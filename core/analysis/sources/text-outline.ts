@@ -51,7 +51,9 @@ const mfaPattern = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
 const prosePattern =
   /(?:@(?:module|type)?doc (?:~[sS])?|~H)"""(?<!# ?@\w{3,9} (?:~[sS])?""")\r?\n[\s\S]*?(?:"""|$)|\n *# (?!.*netsplit)[^\n#"]*(?=\n)/g;
 
-/** Strips documentation, `~H` templates and comment lines. Comments that mention `netsplit` are kept. */
+/**
+ * Strips heredoc documentation, `~H` templates and comment lines. Keeps comments that contain `netsplit`, a double quote or a second `#`.
+ */
 export const withoutProse = (text: string): string => text.replace(prosePattern, '');
 
 let nextOutlineId = 0;
@@ -117,7 +119,7 @@ function containsWord(piece: OutlinedFunction, word: RegExp): boolean {
 
 export interface Outlines {
   readonly reaches: MayReach;
-  /** Whether a function of the file is short and has an operation, itself or through other short functions. */
+  /** Whether the function may be a wrapper: it is short, and matches `operationPattern` itself or through other short functions. */
   mayWrap(source: SourceFile, name: string): boolean;
   /** The functions of other files that this one may call, and that may wrap an operation. */
   wrappersCalledIn(source: SourceFile): readonly { readonly source: SourceFile; readonly name: string }[];

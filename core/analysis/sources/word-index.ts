@@ -9,7 +9,7 @@ export function indexWords(files: readonly Pick<SourceFile, 'path' | 'text'>[]):
   const paths = files.map(({ path }) => path);
   const characters = files.reduce((sum, { text }) => sum + text.length, 0);
   const hashBits = Math.min(14, Math.ceil(Math.log2(characters / 2 + 256)));
-  /** Each block covers 32 files. It maps the hash of a run to one bit for each file. */
+  /** Each block covers 32 files. It maps the hash of a 4-gram to one bit for each file. */
   const blocks: Int32Array[] = [];
   for (const [at, { text }] of files.entries())
     addRuns((blocks[at >> 5] ??= new Int32Array(1 << hashBits)), text, 1 << (at & 31), hashBits);

@@ -27,7 +27,10 @@ import { backingOf } from './backing';
 import type { LostUpdate } from './lost-updates';
 import { nounOfRead, nounOfWrite } from './operations';
 
-/** The known prefix of a value, or the items of a tuple. A whole constant ends in a newline, and the empty prefix matches any value. */
+/**
+ * Identifies a store or key: a string is the known prefix of its value, and an array holds the items of a tuple. A complete constant ends
+ * in a newline, and the empty prefix matches any value.
+ */
 type Address = string | readonly Address[];
 
 function addressOf(file: FileFacts, given: Expr | undefined): Address {

@@ -1,4 +1,6 @@
-/** `Agent.get`, then an `Agent.update` that overwrites the state, or one key of it, with what was computed in between. */
+/**
+ * Finds each `Agent.get` whose result is changed and then written back by `Agent.update` or `Agent.cast`, over the whole state or one key.
+ */
 
 import { callsTo, collect, type FileFacts } from '../../elixir/facts';
 import { type Call, type Clause, calledName, children, descendants, type Expr, isAtom, onlyClauseOf, type Variable } from '../../elixir/ir';

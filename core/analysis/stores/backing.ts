@@ -70,7 +70,7 @@ const mayReplicateMnesia = (code: Code): boolean =>
   !code.mentions('create_table') ||
   code.filesWith([/add_table_copy|extra_db_nodes|_copies(?::|,)\s*(?!\[(?:node|Node\.self)\(\)\])\S/]).length > 0;
 
-/** Whether this call accesses data that all nodes share. */
+/** Whether the call appears to access data that nodes share: a database, an external store or a cluster-wide store. */
 export const isSharedByNodes = (code: Code, call: CallSite): boolean =>
   reachesExternalStore(code, call) || libraryOf(code, stepAt(call))?.does.endsWith(' rows') || clusterStoreSearch(code, call) !== undefined;
 
@@ -87,7 +87,7 @@ export function readsStore(code: Code, call: CallTarget, hops = 2 * maxCallDepth
   return seen.size === 1 || hops === 0 || nounOfRead(name) !== undefined || /^h?(?:get|call|command|request|select)|^q$/.test(name);
 }
 
-/** Whether the call only computes a value, so that it can be repeated or run by another process. */
+/** Whether the call appears only to compute a value: it reaches no store, server or unknown code. */
 export function isPureCall(code: Code, { module, name, args }: Call): boolean {
   if (module === 'Kernel') return !/^(?:send|spawn|apply)/.test(name);
   if (module === undefined || module === 'Process' || module === 'IO') return false;

@@ -32,7 +32,9 @@ export interface Guard extends Place {
 }
 
 export interface CriticalSection {
-  /** The calls that may read the old value. Empty if it is a parameter, in which case only the callers can protect it. */
+  /**
+   * The calls that may read the old value. Empty if that value is a parameter, in which case only a caller's lock can protect the write.
+   */
   readonly reads: readonly Expr[];
   readonly write: Call;
   /** Whether the write is a dirty Mnesia operation, which a transaction does not protect. */
@@ -88,7 +90,7 @@ function lockBefore(code: Code, file: FileFacts, clause: CodeUnit, section: Crit
   return locks.sort((a, b) => a.id - b.id)[0];
 }
 
-/** The `optimistic_lock` that a changeset goes through after `row`, or the call that leads to one. */
+/** Returns the `optimistic_lock`, or the call that leads to one, that is applied between `row` and its `update`. */
 export function optimisticLockOf(code: Code, file: FileFacts, update: Call, row: Expr): Guard | undefined {
   const start = libraryFunctionOf(update)?.deferred ? update.args.slice(2) : [update];
   const lock = [...reachedFrom(start, (e) => (e === row ? [] : inputsOf(file, e)))].find(

@@ -41,7 +41,7 @@ const cacheWords = [...moduleSearchWords(modulesWithEffect('clears cache')).filt
 const namedServerCallPattern = /\b(?:GenServer|Agent)\.(?:call|cast|\w*update)[(\s]+(?:[A-Z@]|__)/;
 const defaultServerNamePattern = /(?:\\\\|\|\||:name,|:server,) (?:__MODULE__|@\w*(?:name|server))/;
 
-/** Triggers that match every file that changes a cache. */
+/** Triggers for the files that may change a cache: they name a cache library, or call a named server. */
 export const cacheTriggers = {
   words: [...cacheWords, 'GenServer', 'Agent'],
   pattern: new RegExp(String.raw`\b(?:${cacheWords.join('|')})\b|${namedServerCallPattern.source}|${defaultServerNamePattern.source}`),
@@ -85,7 +85,7 @@ interface Cache {
   readonly expiring: CallSite | undefined;
 }
 
-/** How a cache relates to the database. Costs more than `Cache`, because it reads the callers of every fill. */
+/** How a cache relates to the database. Slower to compute than `Cache`, because it reads the callers of every fill. */
 interface CacheContents extends Cache {
   /** The functions that fill the cache, or read the rows that it is filled with. */
   readonly fillers: readonly Summary[];
@@ -156,7 +156,7 @@ function findContents(code: Code, { touches, expiring }: Cache): CacheContents {
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const reads = touches.filter((touch) => touch.does === 'reads cache');
   const readers = new Set(collect(reads, (touch) => nearCallers(code, touch)));
-  // An entry computed from an ETS lookup is a counter. A caller's rows supply at most its key, so callers are not followed.
+  // An entry computed from an ETS lookup is assumed to be a counter. A caller's rows supply at most its key, so callers are not followed.
   const counts = fills.some((fill) => stepAt(fill).args.some(({ from }) => from.includes(':ets.lookup')));
   const rows = collect(fills, (fill) => rowsPutBy(code, fill, counts ? 0 : 3));
   const loading = new Set(rows.map(({ function: fn }) => fn));
@@ -315,7 +315,7 @@ function refreshTriggerOf(code: Code, touch: CacheAccess, cache: CacheContents):
     // Filling on a miss is no refresh.
     if (touch.does === 'fills cache' && cache.readers.has(fn)) return false;
     if (fn.name !== 'handle_info' || fn.arity !== 2) return undefined;
-    // A page or a channel is open only on the node of its user.
+    // A LiveView or a channel runs only on the node that its user is connected to.
     const isEverywhere = lifetimeOf({ kind: 'callback', function: fn, through: [] }) === undefined;
     return isEverywhere && isExternalOrPeriodic(code, fn, fn.heads[call.clause]?.[0], touch.does === 'clears cache' && !cache.refills);
   };
@@ -367,7 +367,10 @@ function writesIn(code: Code, fn: Summary): readonly RowWrite[] {
   });
 }
 
-/** The timer on which every node runs this eviction. Keys that come from the database do not count: only the first node finds those rows. */
+/**
+ * Returns the call site in a server's `init` or timer clause, if only such clauses run this eviction, so that every node does. Undefined if
+ * the keys come from the database, where only the first node would find those rows.
+ */
 function sweepTimerOf(code: Code, change: CallSite): CallSite | undefined {
   const sources = stepAt(change).args.flatMap((term) => sourceCallsOf(code, change, term));
   if (sources.some(({ calls }) => leadsToEffect(code, { calls }, rowReadEffects) || leadsToEffect(code, { calls }, rowWriteEffects)))
@@ -386,7 +389,8 @@ function sweepTimerOf(code: Code, change: CallSite): CallSite | undefined {
 }
 
 /**
- * Whether the cache is changed without a write to a cached schema, in the same clause or a caller. Also holds for a sweep on every node.
+ * Holds if neither the clause that changes the cache nor a near caller writes rows of a cached schema. Also holds for an eviction that
+ * every node runs on a timer.
  */
 export function changesWithoutRowWrite(code: Code, name: string, change: CallSite): ConditionAnswer {
   const { touches, readers, loaders, refills, fillers } = cacheContentsOf(code, name);

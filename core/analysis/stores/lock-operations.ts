@@ -103,7 +103,7 @@ function ignoresReply(file: FileFacts, e: Expr): boolean {
   return isCommand && reply !== undefined && textOf(file, reply.range).startsWith('_');
 }
 
-/** `SETNX` and `SET … NX`, as a list, a `~w` sigil, one string or a Lua script. */
+/** Whether the text is a Redis `SETNX` or `SET … NX`, as a list, a `~w` sigil, one string or a Lua script. */
 function setsIfAbsent(file: FileFacts, e: Expr, text: string): boolean {
   if (e.kind === 'atom' || !/NX\b/i.test(text) || isOnlyMentioned(file, e)) return false;
   if (/\bSETNX\b/i.test(text)) return true;

@@ -91,7 +91,10 @@ export function locksBehind(code: Code, call: CallTarget, kinds: readonly LockKi
   return lockScopesMemo(code, key, () => [...new Set(calleesOf(code, call).flatMap(scopesIn))]);
 }
 
-/** Whether a project function runs its callback under a lock, including one implemented by a server of the project. */
+/**
+ * Whether a project function appears to run its callback under a lock: it takes a lock, sends its last argument to a server, or uses a
+ * server and has an `after` block.
+ */
 export function runsUnderLock(code: Code, runner: CallTarget, isDirty: boolean): boolean {
   if (locksBehind(code, runner, isDirty ? ['held', 'scoped'] : ['held', 'scoped', 'mnesia']).length > 0) return true;
   return calleesOf(code, runner).some(

@@ -30,7 +30,7 @@ export interface StoreAccess {
   readonly value?: Expr | undefined;
 }
 
-/** A value that is read, changed and written back, while somebody else may do the same. */
+/** A value that is read, changed and written back, while another process may do the same. */
 export interface LostUpdate {
   readonly read: StoreAccess;
   readonly write: StoreAccess & { readonly value: Expr };

@@ -38,7 +38,7 @@ export function accessorLostUpdates(code: Code, file: FileFacts): readonly Acces
 }
 
 function updatesBy(file: FileFacts, writing: StoreOperation): readonly AccessorUpdate[] {
-  // The row of a table holds its key.
+  // An ETS row contains its key, so treat its elements as separate arguments.
   const row = /^:d?ets$/.test(writing.module) ? writing.args[1] : undefined;
   const args = row?.kind === 'tuple' ? [...writing.args.slice(0, 1), ...row.items] : writing.args;
   return args.flatMap((given, at) => {
@@ -49,7 +49,7 @@ function updatesBy(file: FileFacts, writing: StoreOperation): readonly AccessorU
       if (!value || !isSameStore(file, reading, writing) || !isSamePlace(file, reading, place, value)) return [];
       const expected = row ? undefined : args.find((other) => other !== given && dependsOn(file, other, reading.call));
       if (!changesValue(file, value, reading.call) || !isAccessorPair(reading, writing, isSumOf(file, value, reading.call))) return [];
-      // In `Counter.set(pid, n)` the process is the store, not a key of its own.
+      // In `Counter.set(pid, n)`, `pid` is the store, not a key.
       const isServer = place.length === 1 && isVariable(place[0], 'pid');
       const store = writing.target ?? (place.length > 1 || isServer ? place[0] : undefined);
       const key = isServer ? undefined : (place.at(-1) ?? keyOfRecord(reading));
@@ -105,13 +105,16 @@ function isAccessorPair(reading: StoreOperation, writing: StoreOperation, isSum:
   return (read ?? reading.name) === written || (isSum && (read === '' || written === ''));
 }
 
-/** Whether only a sum in an inlined helper pairs a getter with an inlined setter whose name does not match. Only inlined ranges have `text`. */
+/**
+ * Whether the setter was inlined, its name pairs with the getter's only because the value is a sum, and every such sum is in inlined code
+ * (whose ranges have `text`).
+ */
 export function isPairedByHelper(file: FileFacts, { reading, writing, write }: AccessorUpdate): boolean {
   if (!writing.named || isAccessorPair(reading, writing, false)) return false;
   return [...sumsOf(file, write.value, reading.call)].every(({ range }) => range.text !== undefined);
 }
 
-/** Whether other processes see the write. */
+/** Whether the store is probably shared with other processes, judging by the code behind the accessors, or else by names and usage. */
 function isShared(code: Code, file: FileFacts, { reading, writing, place, write }: AccessorUpdate): boolean {
   const { via, module, named: call = writing.call } = writing;
   if (via !== 'function') return true;

@@ -53,7 +53,7 @@ const modulesWithOwnRule = new Set(['Agent', ...libraries.flatMap(({ storesWithO
 export const serverModules = [...genServerLikeModules, ':gen_statem'];
 
 /**
- * Returns the ways to read a call as a store operation: the wrapper call that it replaced, itself, and the body of a local forwarding
+ * Returns the ways to interpret a call as a store operation: the wrapper call that it replaced, itself, and the body of a local forwarding
  * function.
  */
 export function operationsOf(file: FileFacts, call: Call): readonly StoreOperation[] {

@@ -61,8 +61,9 @@ function soleServerOf(code: Code, [first, ...others]: readonly ProcessEntryPoint
 }
 
 /**
- * Whether every production call chain starts at boot, in a server with a single instance, or in the server that owns the written key. For
- * data that nodes share, that server must be unique in the cluster.
+ * Whether only one process appears to run the write: a server with a single instance, or the one that owns the key. For data that nodes
+ * share, the server must be unique in the cluster. For node-local data, startup code, a registered process and `:sys.replace_state` also
+ * qualify.
  */
 export function isRunByOneServer(code: Code, { call, field, isOfNode }: WriteTarget): ConditionAnswer {
   const all = productionEntryPointsOf(code, call);
@@ -108,7 +109,7 @@ export function writerOnEveryNode(code: Code, call: CallSite): ProcessEntryPoint
   return server?.instances?.per === 'node' ? server.entries[0] : undefined;
 }
 
-/** Whether the server calls something named like a lease, and so may be active on one node only. This only lowers the severity. */
+/** Whether the server calls something named like a lease, and so may be active on one node only. A match lowers the finding's severity. */
 export const mayCheckLeadership = (code: Code, { function: fn }: ProcessEntryPoint): boolean =>
   stepsIn(code, fn.module).some(({ calls }) => isLeaseName(calls));
 
@@ -155,7 +156,7 @@ function isKeyedByState({ function: fn, through }: ProcessEntryPoint, write: Cal
   return sources.includes(fn.arity - 1);
 }
 
-/** For a callback of one of the project's own behaviours, the entries of the functions that call `module.callback(…)`. */
+/** For a callback of a project behaviour, returns the entry points of the functions that call `module.callback(…)`. Otherwise `[entry]`. */
 function dispatchersOf(code: Code, entry: ProcessEntryPoint): readonly ProcessEntryPoint[] {
   const { kind, function: fn } = entry;
   if (kind !== 'uncalled' || !code.moduleNamed(fn.module)?.behaviours.some((name) => code.defines(name))) return [entry];

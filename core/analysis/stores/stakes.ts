@@ -85,7 +85,8 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
   const writes = [writing, ...accesses.filter(isWrite)];
   const isNamed = words.some((word) => statisticWords.test(word));
   const refill = reloadOf(code, file, value) ?? refillOf(code, reading, writing, accesses);
-  // Money that is only shown is still money, and a list that is only shown is still data.
+  // Being only displayed does not make a value a statistic: it needs a name like one (and none like money or stock), or must be a sum or
+  // timing with no valuable name.
   const mayBeStatistic = isNamed
     ? valuable !== 'money' && valuable !== 'stock'
     : !valuable && (isSumOf(file, value, read) || isTiming(file, value));

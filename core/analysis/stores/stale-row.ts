@@ -7,7 +7,7 @@ import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
 import { dependenciesOf } from '../values/data-flow';
 
-/** `line` counts from 1. */
+/** A line of a file, counted from 1. */
 interface Line {
   readonly path: string;
   readonly line: number;
@@ -31,8 +31,8 @@ interface RowUsage {
 const maxCallDepth = 5;
 
 /**
- * Returns the first use of one of the columns, or undefined if there is none or no path to the update is found. Callers that only pass the
- * row on get the same result.
+ * Returns the first line that uses one of the columns, following the row into callees. Undefined if there is none, or if no path to the
+ * update is found.
  */
 export function firstUseOf(code: Code, { read, isArgument, columns, update }: StaleRow): Line | undefined {
   const starts = new Map<string, readonly number[]>();

@@ -14,7 +14,7 @@ import type { Part } from '../values/flow/parts';
 import { hasWord } from '../values/name-words';
 
 export interface ValueUsage {
-  /** Where the value is compared or tested, with more than a number or a log line depending on the outcome. */
+  /** Where the value is compared or controls a branch, unless that branch only computes a value or logs. */
   decides?: Place;
   /** Where the value is logged or emitted as a metric. */
   reported?: Place;
@@ -50,7 +50,7 @@ const fieldUsageFlow: ForwardFlow<ValueUsage> = {
   to(file, use) {
     const { kind, by, e } = use;
     if (kind === 'test' || kind === 'pattern') return kind === 'test' ? [] : patternVariableUses(file, by);
-    // `limit - row.used` computes a remaining quota, which counts as a decision wherever it is compared.
+    // `limit - row.used` is probably a remaining quota, so the subtraction itself counts as a decision.
     return by.kind === 'binary' && by.operator === '-' && by.right === e ? { decides: placeIn(file, by.range) } : usageAt(file, use);
   },
 };
@@ -94,8 +94,8 @@ function usageAt(file: FileFacts, { kind, by, e }: Use): ValueUsage | readonly P
 }
 
 /**
- * Returns the `if` whose condition contains `test`, if its branches only compute a value or log: `if count > 0, do: total / count, else:
- * 0`.
+ * Returns the `if` whose condition contains `test`, if its branches only compute a value or log:
+ * `if count > 0, do: total / count, else: 0`.
  */
 function harmlessBranchOn(file: FileFacts, test: Expr): Expr | undefined {
   const branch = isInGuard(file, test) ? undefined : [...ancestorsOf(file, test)].find(({ kind }) => kind !== 'binary' && kind !== 'unary');

@@ -1,4 +1,4 @@
-/** Where the fields of structs, of maps and of a process's state are set. */
+/** Finds where the fields of structs, maps and process state are set, and which expressions are patterns instead. */
 
 import { addToGroup, collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../elixir/facts';
 import { children, type Expr, pairsOf } from '../../elixir/ir';
@@ -15,7 +15,7 @@ export function fieldWrites(file: FileFacts, within: Expr, name: string): readon
   return module ? fieldWritesIn(file, module, name) : [];
 }
 
-/** Like `fieldWrites`, for a given module. */
+/** Like `fieldWritesAround`, for a given module. */
 export function fieldWritesIn(file: FileFacts, module: ModuleDef, name: string): readonly Expr[] {
   return writesIn(module, file).get(name) ?? [];
 }

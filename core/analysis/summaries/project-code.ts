@@ -54,14 +54,11 @@ export interface Code {
   mayReach(name: string, word: RegExp, hops: number): boolean;
   /** Like `mayReach`, for a function given by its file and unqualified name. */
   readonly mayReachFrom: MayReach;
-  /**
-   * Returns another file's IR, for the linter's wrapper handling and for edits. Do not use it in a rule's `check`: the cached result would
-   * depend on that file's whole text.
-   */
+  /** Returns another file's IR. Do not use it in a rule's `check`: the cached result would depend on that file's whole text. */
   factsAt(path: string): FileFacts | undefined;
   /** Returns the wrappers named `Module.function`, one per arity. */
   wrappersNamed(name: string): readonly Wrapper[];
-  /** Whether `wrappersCalledIn` has to parse another file. */
+  /** Whether the file's text suggests a call to another file's wrapper. Unlike `wrappersCalledIn`, parses nothing. */
   mayCallWrappers(source: SourceFile): boolean;
   /** Returns the wrappers in other files that this file may call, judging by its text. */
   wrappersCalledIn(source: SourceFile): readonly Wrapper[];
@@ -69,11 +66,11 @@ export interface Code {
   filesCalling(callee: Pick<Summary, 'module' | 'name' | 'isPrivate'>): readonly FileSummary[];
   /** The files that may name the module, in the order of their paths. */
   filesNaming(module: string): readonly FileSummary[];
-  /** Whether code outside the module mentions its name. Comment lines do not count. */
+  /** Whether the last segment of the module's name occurs outside a file that defines only that module. Comment lines do not count. */
   isNamedElsewhere(module: string): boolean;
   /** Whether the function may be called by its name: `get "/stock", StockController, :show`, `module.show()`, `{Task, &Stock.load/0}`. */
   isNamedAsValue(module: string, name: string): boolean;
-  /** Whether the text of any file contains the word, even in a comment. */
+  /** Whether the text of any non-test file contains the word, even in a comment. */
   mentions(word: string): boolean;
   /** Returns the files that contain all the words, sorted by path. */
   filesWith(words: Words): readonly FileSummary[];

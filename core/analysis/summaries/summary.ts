@@ -69,7 +69,7 @@ export interface Step {
    * and `rescue` for one that handles errors.
    */
   readonly under: readonly string[];
-  /** Whether the call is a lock or transaction that excludes nobody. Such a call never appears in `under`. */
+  /** Whether the call is a lock or transaction that gives no mutual exclusion. Such a call never appears in `under`. */
   readonly isIneffectiveLock?: boolean | undefined;
   /** The calling module, for resolving an unqualified name. */
   readonly within?: string;
@@ -168,7 +168,7 @@ export function summariseFunction(file: FileFacts, def: FunctionDef): Summary {
     steps,
     names: [...names],
     ...(answer && (answer.constant ?? answer.template) !== undefined && { answer }),
-    // Copies, so that no rule can rely on identity: the file may be parsed again.
+    // Copy the ranges, so that no rule can compare them by identity: the file may be parsed again.
     places: { name: { ...def.nameRange }, steps: ranges.map(({ start, end }) => ({ start, end })) },
   };
 }
@@ -388,7 +388,9 @@ function optionsOf(file: FileFacts, e: Expr | undefined): Options {
   return Object.fromEntries(pairs);
 }
 
-/** Bounds the inputs that `sourcesOf` visits. The start of a long chain of transformations reveals little about its result. */
+/**
+ * Bounds the inputs that `parameterAndCallInputsOf` visits. The start of a long chain of transformations reveals little about its result.
+ */
 const maxParts = 100;
 
 function sourcesOf(file: FileFacts, e: Expr): readonly (number | string)[] {

@@ -15,7 +15,10 @@ import { attributeValueOf } from '../values/evaluation/attributes';
 import { isLogging } from '../values/logging';
 import { utilityModules } from './summary';
 
-/** The expressions have no ids, and their ranges hold text instead of file offsets, so moving the function does not change this data. */
+/**
+ * A function that can be inlined. Its expressions have no ids, and their ranges hold text instead of file offsets, so moving the function
+ * does not change this data.
+ */
 export interface Wrapper {
   /** The full name, such as `Shop.Store.get`. */
   readonly name: string;

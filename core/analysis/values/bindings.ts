@@ -1,4 +1,4 @@
-/** Which binding a use of a variable refers to. Elixir's bindings do not leave their branch, so each use has at most one. */
+/** Resolves each use of a variable to its binding. Elixir's bindings do not leave their branch, so each use has at most one. */
 
 import { addToGroup, type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
 import {

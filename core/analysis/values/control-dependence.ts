@@ -36,7 +36,7 @@ export function conditionsAt(above: Expr, below: Expr): readonly Expr[] {
   }
 }
 
-/** The guards, and the parts of parameters, that select this clause and not an earlier one. Clauses for other messages do not compete. */
+/** Returns the guards and parameter parts that this clause and earlier ones test. For a callback, skips clauses for other message tags. */
 function testsOf(file: FileFacts, { def, clause: own }: FunctionClause): readonly Part[] {
   const tag = atomOrTagOf(own.patterns[0]);
   const clauses = def.clauses.map(({ clause }) => clause);

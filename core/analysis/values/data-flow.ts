@@ -47,7 +47,7 @@ export function branchEndsOf(e: Expr): readonly Expr[] | undefined {
   return results[0] === e ? undefined : results;
 }
 
-/** The bodies that give a branching expression its value; none for any other. */
+/** Returns the branch bodies of an `if`, `with`, `case` or `cond`. Empty for any other expression. */
 export function branchesOf(e: Expr): readonly Expr[] {
   if (e.kind === 'if') return [e.consequent, e.alternative].flatMap((branch) => branch ?? []);
   if (e.kind === 'with') return [e.body, ...e.otherwise.map(({ body }) => body)];
@@ -156,7 +156,7 @@ function directPart(e: Expr, step: PathStep): Expr | undefined {
   return step.step === 'key' ? keywordValue(e, step.key) : undefined;
 }
 
-/** Whether two expressions are the same code with the same values: equal structure, variables of the same binding. */
+/** Whether two expressions have equal structure, with variables of the same binding. Equal calls are assumed to return the same value. */
 export function sameValue(file: FileFacts, a: Expr, b: Expr): boolean {
   countSteps();
   if (a === b) return true;

@@ -1,4 +1,4 @@
-/** Groups of standard functions by what they return, for `origins.ts` and other value tracing. */
+/** Groups and recognises standard functions for value tracing: clocks, conversions, filters, sizes, settings and timers. */
 import { type Call, type Expr, tupleItems } from '../../elixir/ir';
 import { functionsWithEffect, libraryFunctionOf } from '../../libraries/functions';
 

@@ -1,4 +1,4 @@
-/** Checks from its arguments whether a `:global` lock or an Mnesia activity really excludes other processes. */
+/** Checks the arguments of `:global` locks and Mnesia activities, some of which give no mutual exclusion. */
 
 import { type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, type Expr, isAtom, tupleItems } from '../../elixir/ir';
@@ -46,7 +46,7 @@ function mayDiffer(file: FileFacts, requester: Expr, origin: Origin): boolean {
   return requesterName.test(requester.kind === 'variable' ? requester.name : textOf(file, requester.range));
 }
 
-/** Names of what is locked rather than of who locks it. */
+/** Matches names that suggest the locked resource rather than the requester. */
 const keyName = /(?:^|_)(?:name|key)$/;
 
 /** Whether the call appears to compute a key that is equal for all callers, such as `table_name(module)`. */

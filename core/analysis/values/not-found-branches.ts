@@ -10,7 +10,7 @@ interface Lookup {
   readonly absent: 'undefined' | 'nil' | 'false' | 'empty';
 }
 
-/** Returns the branches that run when nothing was found, wherever the result is tested: `case`, `with`, `if`, `||`. */
+/** Returns the branches of a `case`, `with`, `if` or `||` that test for the not-found value. A catch-all clause does not count. */
 export function notFoundBranches(file: FileFacts, lookup: Lookup): readonly Expr[] {
   return resultOccurrencesOf(file, lookup.call).flatMap((answer) => branchesFor(file, answer, lookup));
 }

@@ -19,7 +19,7 @@ export const emptyList: Shape = { kind: 'other', name: '[]' };
 
 export const isTuple = (shape: Shape): shape is readonly Shape[] => Array.isArray(shape);
 
-/** `resolve` replaces a module attribute by its value. */
+/** Returns the shape of the values that a pattern matches. `resolve` replaces a module attribute by its value. */
 export function shapeOfPattern(e: Expr | undefined, resolve?: (attribute: Expr) => Expr): Shape {
   const of = (part: Expr): Shape => shapeOfPattern(part, resolve);
   switch (e?.kind) {
@@ -88,7 +88,10 @@ export function variablesOf(pattern: Expr, value: Shape): readonly (readonly [Va
 
 const typeTest = /^is_(?:atom|tuple|pid|reference|port|map|struct|list|binary|bitstring|number|integer|float|function)$/;
 
-/** Whether a guard is certainly false. Only atoms and tuples are tested. */
+/**
+ * Whether the guard fails for these variable shapes. Type tests are decided only for atoms and tuples, and an arbitrary atom is assumed to
+ * equal nothing.
+ */
 function guardCertainlyFails(guard: Expr, variables: ReadonlyMap<string, Shape>): boolean {
   const of = (e: Expr | undefined): Shape => (e?.kind === 'variable' ? variables.get(e.name) : shapeOfPattern(e));
   const isAnyAtom = (shape: Shape): boolean => typeof shape === 'object' && !isTuple(shape) && shape.kind === 'atom';

@@ -136,7 +136,7 @@ export function usesOfValue(file: FileFacts, e: Expr): readonly Use[] {
 
 export const isResultUsed = (file: FileFacts, e: Expr): boolean => usesOfValue(file, e).some(({ kind }) => kind !== 'unused');
 
-/** Whether a pattern or an operator tests the value. */
+/** Whether the value is matched against a pattern, or used by something other than a call: any operator, condition or field access. */
 export const isCompared = (file: FileFacts, e: Expr): boolean =>
   usesOfValue(file, e).some((use) => use.kind === 'matched' || (use.kind === 'operand' && use.by.kind !== 'call'));
 

@@ -1,8 +1,7 @@
 /**
  * A partial evaluator. It handles literals, the file's variables, attributes and functions, and the library functions that are common in
- * configuration. Anything else is unknown, never guessed.
- *
- * It always terminates: each expression is evaluated at most once, and cycles and deep chains are unknown.
+ * configuration. Anything else is unknown.
+ * It always terminates: values are memoized, and cycles and deep chains are unknown.
  */
 
 import { type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
@@ -178,7 +177,7 @@ function compute(state: EvaluatorState, e: Expr): Value {
   }
 }
 
-/** `a || b || c` falls back on `b` before `c`. */
+/** Evaluates `value || last`. For a value read at run time, appends `last` to its fallbacks, so `a || b || c` tries `b` before `c`. */
 function withFallback(e: Expr, value: Value | undefined, last: Value, depth = 0): Value {
   if (!value || isNil(value) || (value.kind === 'atom' && value.value === 'false')) return last;
   if (value.kind !== 'unknown' || !value.source) return value;

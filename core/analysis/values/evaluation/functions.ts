@@ -1,4 +1,4 @@
-/** The evaluator's models of the library functions that are common in configuration. */
+/** The evaluator's models of arithmetic, and of the library functions that are common in configuration. */
 import { type Call, calledName, children, type Expr } from '../../../elixir/ir';
 import { directoryOf, normalisePath } from '../../../text/paths';
 import {
@@ -40,7 +40,7 @@ type LibraryFunction = (e: Call, argument: Argument, at: (e: Expr) => Value) => 
 
 const functions = new Map<string, LibraryFunction>();
 
-/** The unqualified names in `functions`, to reject most calls without building their full name. */
+/** The unqualified names in `functionModels`, to reject most calls without building their full name. */
 const shortNames = new Set<string>();
 
 const withoutModule = (name: string): string => name.slice(name.lastIndexOf('.') + 1);

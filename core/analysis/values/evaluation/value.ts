@@ -163,7 +163,7 @@ export function list(expr: Expr, items: readonly Value[], open: boolean): ListVa
   return { kind: 'list', items: tooMany ? items.slice(0, itemLimit) : items, open: open || tooMany, expr };
 }
 
-/** A text of known and unknown pieces; unknown when it is too long. */
+/** Builds a string value from known and unknown pieces. Returns an unknown value if it is too long. */
 export function text(expr: Expr, pieces: readonly (string | Value)[]): Value {
   const parts: (string | Value)[] = [];
   let length = pieces.length;

@@ -95,18 +95,21 @@ export interface TraceEnd {
 }
 
 export interface Trace<Found> {
-  /** Sorted nearest first. */
+  /** The sources that were found, nearest first. */
   readonly sources: readonly { readonly found: Found; readonly at: Visit }[];
   readonly ends: readonly TraceEnd[];
   readonly visits: readonly Visit[];
 }
 
-/** A place or a parameter with more writers than this is not followed, unless the flow has no limit. */
+/**
+ * A storage place or parameter with more writers than this (five times as many for process state) is not followed, unless the flow's
+ * `limit` is infinite.
+ */
 const writerLimit = 28;
 const pathLimit = 6;
 /**
- * A value that is fed back into its own container has exponentially many paths, so each expression is visited with at most this many deep
- * ones.
+ * The most distinct paths of three or more selectors with which one expression is traced. A value that is fed back into its own container
+ * would have exponentially many.
  */
 const deepPathLimit = 16;
 

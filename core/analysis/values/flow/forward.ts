@@ -31,8 +31,10 @@ export interface Holder {
 
 export interface Use extends Holder {
   /**
-   * `test`: in a condition or guard. `pattern`: destructured or compared. `returned`: to callers outside the file. `operand`: any other
-   * use.
+   * - `test`: in a condition or guard.
+   * - `pattern`: destructured or compared.
+   * - `returned`: to callers outside the file.
+   * - `operand`: any other use.
    */
   readonly kind: 'operand' | 'test' | 'pattern' | 'returned';
   /** The expression that consumes the value, the pattern that matches it, or the clause that returns it. */

@@ -14,7 +14,7 @@ import { isOneOf } from '../../../text/one-of';
  */
 export type Selector = string;
 
-/** Outermost first; empty for the value itself. */
+/** An access path: selectors, outermost first. Empty for the value itself. */
 export type Selectors = readonly Selector[];
 
 /** An expression, and the path to a value inside it. */
