@@ -4,7 +4,7 @@ import { Failure } from '../failure';
 import { CheckoutFailure, fetchFiles, fetchMergeBase, fetchSubmodules, parentsOfHead, requireCheckout } from './checkout';
 import { requireEnv } from './runner';
 
-/** Without a commit, the run covers the whole project. */
+/** The commit to compare with. Without a commit, the run covers the whole project. */
 export interface ComparisonBase {
   readonly commit?: string;
   readonly warning?: string;

@@ -59,7 +59,7 @@ export function fetchMergeBase(directory: string, reference: string): string {
   // A short hash cannot be fetched, so it is looked up in the history of HEAD.
   const isShortHash = /^[\da-f]{4,39}$/i.test(name) && !runGitWithCredentials(directory, ['ls-remote', 'origin', name]).trim();
   const [wanted, fetched] = isHead || isShortHash ? [[], reference] : [[remote], `FETCH_HEAD${reference.slice(name.length)}`];
-  // Only ever deepen the clone: a smaller `--depth` would remove history that later steps may need.
+  // Never make the clone shallower: a smaller `--depth` would remove history that later steps may need.
   const present = Number(gitOutput(directory, 'rev-list', '--count', head));
   for (const depth of [...[1, 50, 1000].map((more) => `--depth=${present + more}`), '--unshallow']) {
     if (isShallow(directory)) fetch(directory, [depth, 'origin', ...wanted, head]);

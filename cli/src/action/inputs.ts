@@ -1,4 +1,4 @@
-/** The inputs of action.yml. All are checked before any command runs. */
+/** Reads and validates the inputs of action.yml, before any command runs. */
 import { flags as checkFlags } from '../check/options';
 import { ownFlags as drillFlags } from '../drill/options';
 import { Failure } from '../failure';

@@ -1,4 +1,7 @@
-/** In a job with a `container`, the checkout belongs to the runner's user, and git refuses it unless `safe.directory` names it. */
+/**
+ * Makes git trust the checkout. In a job with a `container`, the checkout belongs to the runner's user, so git refuses to read it unless
+ * `safe.directory` lists it.
+ */
 import { appendFileSync, existsSync, mkdtempSync, realpathSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';

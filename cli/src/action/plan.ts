@@ -44,7 +44,7 @@ export function writePlan(): void {
   const folder = path.relative(workspace, cwd);
   const gitEnv = trustCheckout(cwd, workspace, temporary);
   const { commit, warning } = findBase(inputs.commands.some(usesBaseCommit) ? inputs.changedSince : 'none', cwd);
-  // Give `check` its own cache folder: on a self-hosted runner, the user's also contains other repositories' findings.
+  // Give `check` its own cache folder: on a self-hosted runner, the user's cache also contains other repositories' findings.
   const checkEnv = { XDG_CACHE_HOME: path.join(temporary, `netsplit-cache-${digestOf(folder)}`) };
   const commands = inputs.commands.map((command): PlannedCommand => {
     const { name, parsed } = command;
@@ -65,7 +65,8 @@ export function writePlan(): void {
   const file = `${reports}.json`;
   writeFileSync(file, JSON.stringify({ cwd, folder, reports, commands, warning } satisfies Plan));
 
-  // Cache only the lab's agents. Its builds contain copies of ignored files such as `.env`, and a fork's pull request can read a cache.
+  // Of the lab's files, cache only the compiled agents. Project builds contain copies of ignored files such as `.env`, and a fork's pull
+  // request can read a cache.
   const agents = path.join(userCacheFolder(process.env), 'lab/agents');
   const cached = new Set(commands.map(({ name }) => (name === 'check' ? checkEnv.XDG_CACHE_HOME : agents)));
   for (const place of cached) createCacheFolder(place);
@@ -74,7 +75,7 @@ export function writePlan(): void {
     requireEnv('GITHUB_JOB'),
     ...commands.map(({ category }) => category),
   );
-  // Only the first shard saves the build: shards start together, and actions/cache warns in each that finds the key taken.
+  // Only the first shard saves the build: shards start together, and actions/cache warns if another shard has taken the key.
   const savesBuild = inputs.shard === '' || inputs.shard.startsWith('1/');
   setOutputs({
     file,

@@ -28,7 +28,7 @@ function sectionOf({ command: { name, since, shard }, status, problem, report }:
     since && `Compared with ${codeSpan(since.slice(0, 12))}.`,
   ].filter(Boolean);
   const isUnchecked = status === 0 && name === 'drill' && JSON.parse(report('json') || '{}').summary?.crossed === 0;
-  // The report of `check` ends with its most severe findings.
+  // For `check`, keep the end of the report, which has the most severe findings.
   const details = truncateReport(report('pretty'), name === 'check' ? 'end' : 'start');
   return [
     `## Netsplit ${name}: ${isUnchecked ? 'nothing was checked' : verdictsByStatus[status]}`,

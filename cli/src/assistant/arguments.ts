@@ -23,7 +23,10 @@ function answerSchema(question: Question) {
   return schema.describe(question.text).optional();
 }
 
-/** `--database-host` has no argument, because only the user may allow a remote database. */
+/**
+ * The arguments that `race`, `drill` and `verify` share. There is none for `--database-host`, because only the user may allow a remote
+ * database.
+ */
 const runSettings = {
   offline: optionalBoolean('Recommended: blocks new connections, programs, and writes outside the copy of the project'),
   nodeNames: optionalStringList('NAME@HOST of each node, for an application that has node names in its code'),

@@ -1,4 +1,4 @@
-/** The flags of `netsplit mcp`. The command checks them; the server, which VS Code starts directly, reads them. */
+/** The flags of `netsplit mcp`, shared by the command and the MCP server, which VS Code starts directly. */
 import { type Flags, helpFlag } from '../options/arguments';
 
 export const flags: Flags = {

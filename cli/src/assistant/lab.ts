@@ -32,7 +32,9 @@ type Event =
   | { readonly type: 'report' }
   | { readonly type: 'error'; readonly message: string };
 
-/** Clients time out without progress, and compiling or recording can be silent for minutes. */
+/**
+ * How often to repeat the last progress message. Clients time out without progress, and compiling or recording can be silent for minutes.
+ */
 const heartbeatMs = 10_000;
 
 /**
@@ -88,7 +90,7 @@ export async function runLab<Json>(
   }
 }
 
-/** Returns the last event. */
+/** Reads the child's JSON events, forwards its progress, and returns the last event. */
 async function readEvents(input: Readable, progress: (message: string) => void): Promise<Event | undefined> {
   let last: Event | undefined;
   for await (const line of createInterface({ input })) {

@@ -1,4 +1,4 @@
-/** Opens a workspace for the MCP tools that can read only files inside the project's repository. */
+/** Opens the workspace of the MCP tools, with file reads restricted to the git repository, or to `cwd` outside a repository. */
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { UnreadableEntry } from '../../../core/workspace/files';

@@ -19,7 +19,10 @@ declare const NETSPLIT_VERSION: string;
 
 const readOnlyAnnotations = { readOnlyHint: true, openWorldHint: false };
 
-/** Rewords a tool's errors. Each tool rewords its own answer, because only it knows which parts are the user's text. */
+/**
+ * Wraps a tool as an MCP handler, and rewords its errors. Each tool rewords its own answer, because only the tool knows which parts are the
+ * user's text.
+ */
 function handler<Tool extends ToolName>(tool: Tool, answer: (request: Request<Tool>) => string | Promise<string>) {
   return async (request: Request<Tool>) => {
     try {

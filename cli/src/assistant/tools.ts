@@ -111,7 +111,7 @@ export async function reviewCluster(cwd: string, path = '.', evidence = false): 
   const review = await reviewOf(await projectAt(path, cwd, project), { cwd, note: () => undefined }, project);
   const document = documentOf(review);
   const markdown = evidence ? reviewMarkdown(document, true) : answersMarkdown(document);
-  // The limit goes before the first section, next to the verdict that it qualifies.
+  // Put the disclaimer before the first section, next to the verdict that it qualifies.
   return printableLines(rewordForTool(markdown.replace(/^## /m, `${reviewLimit}\n\n## `), 'review_cluster'));
 }
 

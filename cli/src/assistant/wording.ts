@@ -11,7 +11,10 @@ const toolOfCommand = new Map((Object.keys(schemas) as ToolName[]).map((tool) =>
 const flagValuePattern = String.raw`'[^'\n]*'|(?:${scenarioNames.join('|')}|none)(?![\w-])|(?![a-z]+(?![\w@/-]|\.\w))\w(?:[^\s\x60]*[\w?!])?`;
 const flagPattern = `--[a-z][a-z-]*(?: (?:${flagValuePattern}))?`;
 
-/** Code blocks, indented output, strings and code spans are matched whole, so that no flag is found inside them. */
+/**
+ * Matches the commands and flags to reword. Code blocks, indented output, strings and code spans are matched whole, so that a flag inside
+ * them is not matched on its own.
+ */
 const flagsOrQuotedTextPattern = new RegExp(
   [
     String.raw`^(\x60{3,})[^]*?^\1`,

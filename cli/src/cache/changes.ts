@@ -5,7 +5,7 @@ import type { SourceFile, Sources } from '../../../core/analysis/sources/project
 import { emptyStoredCache, type StoredCache } from './stored';
 
 export interface Changes {
-  /** The usable part of the cache: empty if a `use` now expands differently, and without results if a manifest has changed. */
+  /** The usable part of the cache: empty if a `use` now expands differently, and without results if a non-Elixir file has changed. */
   readonly stored: StoredCache;
   /** The Elixir files that are new, different or gone. */
   readonly paths: ReadonlySet<string>;

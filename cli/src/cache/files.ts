@@ -14,7 +14,7 @@ export interface CacheFiles {
   read(key: string): StoredCache | undefined;
   /** Replaces the file atomically. With concurrent runs, the last write wins. */
   write(key: string, stored: StoredCache): void;
-  /** Removes the oldest cache files. Keeps all that this run used, even beyond the usual limit. */
+  /** Removes the oldest cache files, if this run wrote one. Keeps all that this run read, even beyond the usual limit. */
   evict(): void;
 }
 
@@ -53,7 +53,7 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
         writeFile(path.join(folder, digestOf(key)), bytes, 'anything', folder, 0o600);
         written = folder;
       } catch {
-        // The next run does the work again.
+        // Ignore a failed write: the next run computes the results again.
       }
     },
     evict() {

@@ -1,6 +1,6 @@
 /**
- * The cache's dependency graph: the reads that each result made, packed into one integer array. A project has tens of thousands and a run
- * inspects few, so they are decoded on demand.
+ * The cache's dependency graph: the reads (recorded queries about source files) that each result depends on, packed into one integer array.
+ * A project has tens of thousands of reads and a run inspects few, so they are decoded on demand.
  */
 
 import type { FileRead, Read, SearchRead } from '../../../core/incremental/reads';

@@ -42,7 +42,7 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
           ({ result }) => (job.previous ? undefined : toStored(result)),
         );
       const result = { findings: restored(known.findings), suppressed: restored(known.suppressed), failures: [], settled: [] };
-      // Without candidates no rule runs, and nothing is parsed.
+      // Build the rest of the return value cheaply: without candidate rules, nothing is linted or parsed.
       return { ...linter.lint({ ...job, candidates: [] }), result };
     },
   };

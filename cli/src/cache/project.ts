@@ -40,7 +40,10 @@ const [missingFileHash, failedReadHash]: readonly [Hash, Hash] = [
 ];
 
 export function createProjectCache(before: StoredCache): ProjectCache {
-  /** Replaced by its usable part in `attach`. Until then files are linted in isolation, and their results have no dependencies. */
+  /**
+   * The cache from the previous run, which `attach` reduces to its usable part. Until then files are linted in isolation, and their results
+   * have no dependencies.
+   */
   let stored = before;
   let snapshot: Snapshot | undefined;
   let changed: ReadonlySet<string> = new Set();

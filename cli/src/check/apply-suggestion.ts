@@ -30,7 +30,9 @@ interface ApplyOptions {
   readonly diff: boolean;
 }
 
-/** Writes one fix or suggestion for a line, and prints what it changed. `request` has the file as its only target. */
+/**
+ * Applies one fix or suggestion for a line and prints the change, or with `diff` only prints it. `request` has the file as its only target.
+ */
 export async function applySuggestion(request: LintRequest, { line, choice, diff }: ApplyOptions, host: Host): Promise<void> {
   const { before } = await lintTargets({ ...request, fixing: 'none', suggesting: true });
   const shown = request.targets[0]?.shown ?? '';

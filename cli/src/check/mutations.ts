@@ -15,7 +15,7 @@ export interface Mutation {
 
 /** Returns the file's mutations, sorted by distance from the line and then by length. */
 export function mutationsOf({ exprs, text }: FileFacts, line: Range): readonly Mutation[] {
-  // Without its only clause a `fn` or `case` does not compile.
+  // Never remove the only clause of a `fn` or `case`: the result would not compile.
   const needed = new Set(
     exprs.flatMap((e) => ((e.kind === 'fn' || e.kind === 'case') && e.clauses.length === 1 ? e.clauses[0]?.range : [])),
   );
@@ -86,7 +86,7 @@ function removableRanges(e: Expr, text: string): readonly Range[] {
       return e.operator === '+' || e.operator === '-' ? [right] : [];
     }
     case 'block':
-      // Removing a binding leaves its variable undefined, which explains nothing.
+      // Remove only calls. Removing a binding leaves its variable undefined, which explains nothing.
       return e.body.flatMap(({ kind, range }) => (kind === 'call' && e.body.length > 1 ? range : []));
     case 'list':
       // Also try removing all options at once: some work only together, like `on_conflict:` and `conflict_target:`.

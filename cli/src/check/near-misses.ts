@@ -60,7 +60,8 @@ export function nearMissesAt(inquiry: NearMissQuery): readonly NearMiss[] {
   const tried = rules.filter((rule) => ran.includes(rule) || close.includes(rule));
   const known = findingsAfter({ texts: new Map(), reason: '' }, linted, tried);
   for (const trial of trialsFor(inquiry, scope)) {
-    // Code on the line may protect another function, and its replacement may trigger another rule.
+    // For a mutation on the line itself, accept findings anywhere in the file, also from newly triggered rules: the line may protect
+    // another function.
     const isOnLine =
       trial.place !== undefined && !trial.place.path && contains(line, { ...trial.place.range, end: trial.place.range.start });
     const triggered = isOnLine ? prefilter(trial.texts.get(file.path) ?? '').filter((rule) => !written.includes(rule)) : [];
@@ -81,7 +82,8 @@ export function nearMissesAt(inquiry: NearMissQuery): readonly NearMiss[] {
 }
 
 /**
- * Removes each word of the line in turn. New findings in any file count: a word in a script may prevent one in the Dockerfile that runs it.
+ * Finds near misses in a non-Elixir file by removing each word of the line in turn. New findings in any file count: a word in a script may
+ * prevent a finding in the Dockerfile that runs it.
  */
 function nearMissesInManifest({ linted: { project, settings, text }, line, rules }: NearMissQuery): readonly NearMiss[] {
   if (!project) return [];
@@ -118,7 +120,10 @@ function whySkipped(rule: Rule, { text, project }: LintedFile): string {
     : `The file or the project does not meet its precondition: see \`netsplit explain ${rule.id}\`.`;
 }
 
-/** The function clause around a line, else the widest call that overlaps it, such as a `config`. */
+/**
+ * Returns the range of the function clause around the line, else of the earliest call that overlaps the line (such as a `config`), else the
+ * line itself.
+ */
 function scopeOf(file: FileFacts, line: Range): Range {
   const clauses = functionsIn(file).flatMap((def) => def.clauses.map(({ clause }) => clause.range));
   const calls = file.exprs.flatMap(({ kind, range }) => (kind === 'call' ? range : [])).sort((a, b) => a.start - b.start);
@@ -130,8 +135,8 @@ function findingOverlaps({ range, alsoAt = range, related = [] }: Finding, at: R
 }
 
 /**
- * Checks whether the linter held back a finding: runs the rule alone, enabled, in the strict profile and ignoring its triggers, and returns
- * which of these made the difference.
+ * Explains a finding that the linter held back, by running the rule alone, enabled, in the strict profile and ignoring its triggers. Also
+ * reports a rule that crashed, or whose finding is on another line.
  */
 function nearMissFromLinter({ linted, line, ran }: NearMissQuery, rule: Rule, scope: Range): NearMiss | undefined {
   const { settings, result, gate } = linted;

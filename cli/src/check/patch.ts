@@ -14,7 +14,7 @@ export interface Change {
 
 /**
  * Returns the patch for one file. On a terminal, control characters are made printable. That would break `git apply`, so piped output omits
- * such a file, with a note.
+ * such a file with a note, as it does a UTF-16 file.
  */
 export function patchOf(fix: Change, host: Host, instead = 'Use `--fix`.'): string {
   if (isUtf16(fix.encoding) && !host.stdout.isTTY) {

@@ -8,8 +8,8 @@ import { oneLine, shellQuote } from '../terminal/text';
 const screenLines = 24;
 
 /**
- * Names the first finding of the highest severity, and recommends `netsplit review` if a project has several errors or warnings. Returns ''
- * if `text` fits on one screen.
+ * Names the first finding of the highest severity. Also recommends `netsplit review` if that finding is in a project and the report has
+ * several errors or warnings. Returns '' if `text` fits on one screen.
  */
 export function whereToStart(text: string, report: Report, targets: readonly Target[]): string {
   const [first, second] = severities.flatMap((severity) => findingsOf(report).filter(({ finding }) => finding.severity === severity));

@@ -1,4 +1,7 @@
-/** `netsplit doctor`: why a cluster does not form, from the project's files or from logs. */
+/**
+ * `netsplit doctor`: diagnoses why a cluster does not form or loses nodes, from the project's files, logs or the output of the probe
+ * script.
+ */
 import path from 'node:path';
 import { createDoctor, type Doctor, diagnoseProject } from '../../../doctor/doctor';
 import { probeScript } from '../../../doctor/probe/script';
@@ -118,7 +121,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   return status;
 }
 
-/** Treats a single directory argument as the project. Otherwise every argument is a log. */
+/** Treats a lone directory argument as the project, unless `--project` or `--no-project` is given. Otherwise every argument is a log. */
 function inputsOf(parsed: ParsedArguments, cwd: string): { readonly directory: string | undefined; readonly logs: readonly string[] } {
   rejectConflictingFlags(parsed, 'no-project', ['project', 'config']);
   const logs = [...new Set(parsed.positionals)];

@@ -155,7 +155,7 @@ async function reportDrills(
     pretty: (all, shown, colours) => formatSummary(all, drills, shown, colours, timeline),
     next: (all) => oneLine(nextStep(all, drills, { kind: 'drill', parsed, host, root, saved: [] })),
   };
-  // An editor offers to save a drill that has no file.
+  // Events include the source of a drill that has no file yet, so that an editor can offer to save it.
   const unsaved = parsed.value('format') === 'events' && specs.find(({ place }) => !place);
   const { report: found, status } = await reporter({
     root,

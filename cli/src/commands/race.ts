@@ -112,7 +112,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise
   return status;
 }
 
-/** Writes a race file for each distinct failure of a finding. */
+/** Writes a race file for each distinct failure of a finding, unless the finding already comes from a race file. */
 function saveRaceFiles(report: Report, root: string, host: Host): readonly string[] {
   const files = raceFindingsOf(report).flatMap(({ finding }) => {
     if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];

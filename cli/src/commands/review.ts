@@ -67,7 +67,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   return 0;
 }
 
-/** Limits the search for a project, so that a run in a home directory ends quickly. */
+/** Limits the search for a project below a directory, so that a run in a home directory ends quickly. */
 const searchLimit = 50_000;
 
 /**

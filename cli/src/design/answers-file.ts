@@ -16,7 +16,10 @@ export interface GivenAnswers extends Omit<ParsedAnswers, 'errors'> {
 /** Matches `FILE.md` and `FILE.md#ID`. */
 export const savedDecisionPattern = /^(.+?\.(?:md|markdown))(?:#(.*))?$/i;
 
-/** `given` is `FILE` or `FILE.md#ID`; the id may be left out where there is one decision. Throws a Failure for answers with errors. */
+/**
+ * Reads the answers from `given`, which is `FILE` or `FILE.md#ID`. The id is optional if the file has only one decision. Throws a `Failure`
+ * for invalid answers.
+ */
 export function loadAnswers(given: string, cwd: string): GivenAnswers {
   const [, knowledgeBase, id] = savedDecisionPattern.exec(given) ?? [];
   if (knowledgeBase === undefined) {

@@ -1,4 +1,4 @@
-/** The wizard's terminal prompts. The current recommendation is shown after every answer. */
+/** The wizard's terminal prompts. The recommendation is shown between questions whenever it changes. */
 import { createInterface } from 'node:readline/promises';
 import { didYouMean } from '../../../core/text/nearest';
 import { decide, isGoodFit, nextQuestionToAsk } from '../../../design/decide/decide';

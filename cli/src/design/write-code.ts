@@ -104,7 +104,7 @@ function patchOf({ before, text }: Change, name: string): string {
 const missingFolders = (folder: string): readonly string[] =>
   existsSync(folder) || folder === path.dirname(folder) ? [] : [...missingFolders(path.dirname(folder)), folder];
 
-/** When one file cannot be written, those before it are restored, and the new folders are removed. */
+/** Writes all files or none: after an error, restores the files already written and removes the new folders. */
 function writeAll(files: readonly (CodeFile | Change)[], root: string, { cwd }: Host): void {
   const undo: (() => void)[] = [];
   for (const file of files) {

@@ -1,4 +1,4 @@
-/** A diagnosis as ordinary findings: one for each cause, at its first evidence in the project, or else in the input. */
+/** Converts a diagnosis to findings, one per cause. Each is located at the cause's first evidence in the project, or else in the logs. */
 import type { UserSettings } from '../../../core/lint/configuration';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule, Severity } from '../../../core/lint/rule';

@@ -47,7 +47,7 @@ export async function streamText(source: ByteStream, shown: string, push: (text:
   }
 }
 
-/** Throws a Failure if the input has incomplete output of the probe. */
+/** Ends the input and returns the diagnosis. Throws a `Failure` if the input has incomplete output of the probe script. */
 export function finishReading(reader: Doctor, project: KnownProject | undefined): Diagnosis {
   try {
     return reader.finish(project);

@@ -12,7 +12,7 @@ export interface FullDiagnosis extends Diagnosis {
   readonly deployments?: readonly DeploymentSummary[];
 }
 
-/** After this many causes, those that are only `possible` are listed by title alone. */
+/** Without `--all`, causes after this many are listed by title alone if they are only `possible`. */
 const causesShownInFull = 3;
 
 const noCauseMessages: Readonly<Record<Diagnosis['source'], string>> = {

@@ -1,4 +1,4 @@
-/** Lists what `--explore` will call. On a terminal it asks, and remembers the answer for these functions of this project. */
+/** Lists the functions that `--explore` will call and, on a terminal, asks for consent. Approved functions are remembered per project. */
 import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import path from 'node:path';

@@ -38,7 +38,10 @@ export function usesPhoenix(root: string): boolean {
   });
 }
 
-/** Recommends `--from-tests` if a Phoenix application merely survived: its workload is requests, which only its tests make. */
+/**
+ * Recommends `--from-tests` if a scenario of a Phoenix application only `survived` (it had no state to lose). The application's workload is
+ * requests, which only its tests make.
+ */
 function withFromTestsHint(result: DrillResult, root: string): DrillResult {
   if (!result.scenarios.some(({ status }) => status === 'survived') || !usesPhoenix(root)) return result;
   const pointer =
@@ -115,7 +118,10 @@ function relatedOf({ steps, possibleCauses = [] }: DrillFailure): Occurrence['re
 export const firstStopReason = (drills: readonly JudgedDrill[]): DrillHistory['stopped'] =>
   drills.find(({ history }) => history.stopped)?.history.stopped;
 
-/** Lists the scenarios that were inconclusive or did not run. One that does not apply to the application counts only if no other ran. */
+/**
+ * Reports the scenarios that were inconclusive or did not run. A scenario that does not apply to the application is a problem only if its
+ * drill ran nothing, and never with `--shard`.
+ */
 export function problemsOf(drills: readonly JudgedDrill[], isShard: boolean): readonly Problem[] {
   const inconclusive = drills.flatMap(({ history, result: { drill, scenarios } }) => {
     const reasons = new Map<string, string[]>();

@@ -3,12 +3,15 @@ import { countWithNoun } from '../../../core/text/words';
 import type { ScenarioName } from '../../../lab/history/drill';
 import { withoutMiddle } from '../lab/text';
 
-/** A script's calls are the evidence for its failure, so it gets more rows than a built-in scenario. */
+/**
+ * The row limit for a scripted drill, before the essential rows of its middle are added. A script's calls are the evidence for its failure,
+ * so it gets more rows than a built-in scenario.
+ */
 const maxScriptRows = 40;
 
 /**
- * Shortens a timeline to its first and last rows. From the middle of a script it also keeps the faults, whose `where` is empty, and the
- * first call at each source location, so that loops are what is omitted.
+ * Shortens a timeline to its first and last rows. From the middle of a script, also keeps up to `maxScriptRows` essential rows: the faults
+ * (whose `where` is empty) and the first call at each source location.
  */
 export function keptDrillSteps<Row extends { readonly where: string }>(
   scenario: ScenarioName,

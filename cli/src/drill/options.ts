@@ -1,4 +1,4 @@
-/** Defines the flags of `netsplit drill` and converts them to lab options. All validation that needs no Elixir happens here. */
+/** Defines and validates the flags of `netsplit drill`, and converts them to lab options. */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';

@@ -55,7 +55,10 @@ async function lint(root: string, configuration: string | undefined, cwd: string
   });
 }
 
-/** Returns the findings in the failure's module whose rule can explain it, or the project's only such finding wherever it is. */
+/**
+ * Returns up to `maxCauses` findings in the failure's module whose rule can explain the failure. If the project has only one finding of
+ * those rules, returns it wherever it is.
+ */
 export function possibleCausesOf(failure: Pick<DrillFailure, 'rule' | 'place'>, all: readonly CauseCandidate[]): readonly PossibleCause[] {
   const { path: file, line } = failure.place;
   const fitting = (possibleCauseRules[failure.rule] ?? []).flatMap((id) => all.filter(({ rule }) => rule === id));

@@ -10,7 +10,7 @@ import { type Colours, oneLine } from '../terminal/text';
 import { drillFindingsOf, type JudgedDrill } from './findings';
 import { describeRuns, findingBlocks } from './text';
 
-/** `timeline` is the HTML file that was written. */
+/** Formats the findings, a row per scenario and the verdict. `timeline` is the path of the HTML timeline, if one was written. */
 export function formatSummary(
   report: Report,
   drills: readonly JudgedDrill[],

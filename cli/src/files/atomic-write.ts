@@ -47,7 +47,7 @@ export function writeFile(file: string, content: Buffer | string, expected: Expe
   }
 }
 
-/** Throws the error that `writeFile` would, and changes nothing. */
+/** Checks the path and the permissions that `writeFile` needs, and throws if they are wrong. Changes nothing. */
 export function checkWritable(file: string, cwd: string): void {
   const place = resolveWriteTarget(file, cwd);
   statReplaceableFile(place);
@@ -89,7 +89,7 @@ export function removeStaleTempFiles(directory: string): void {
       if (owner > 0 && !isOtherLiveProcess(owner)) rmSync(path.join(directory, name), { force: true });
     }
   } catch {
-    // Leftovers are harmless, and a user who cannot delete them cannot write there anyway.
+    // Ignore errors: leftover temporary files are harmless.
   }
 }
 
@@ -137,6 +137,6 @@ function keepOwner(file: string, { uid, gid }: Stats): void {
   try {
     chownSync(file, uid, gid);
   } catch {
-    // The file then belongs to the one who wrote it, as with any editor that replaces files.
+    // The file then belongs to the current user, as with any editor that replaces files.
   }
 }

@@ -1,4 +1,4 @@
-/** Lines of code with carets under a range, for terminals. */
+/** Renders source lines with carets under a range, for terminals. */
 import stringWidth from 'string-width';
 import { lineAt, type Range } from '../../../core/text/positions';
 import type { Document } from '../output/report';

@@ -1,4 +1,7 @@
-/** `primaryLocationLineHash`, by which GitHub tracks an alert. It equals what GitHub's upload action computes, so existing alerts keep their identity. */
+/**
+ * Computes SARIF's `primaryLocationLineHash`, by which GitHub tracks an alert. The value equals that of GitHub's upload action, so existing
+ * alerts keep their identity.
+ */
 
 /** The number of characters hashed from the start of each line, not counting spaces and tabs. */
 const hashWindowSize = 100;

@@ -17,11 +17,14 @@ import { readIndex, untrackedRepositories } from './work-tree';
 export interface CommitSnapshot {
   readonly root: string;
   readonly files: ReadonlyMap<string, Entry['kind']>;
-  /** The old content of the files that have since been modified or deleted. */
+  /**
+   * The old content of the files that have since been modified or deleted. Covers only files that can affect findings or were named as
+   * arguments.
+   */
   readonly changed: ReadonlyMap<string, ReadResult>;
   /** Folders that count as unchanged: nested repositories that are not submodules, and the submodules in `unread`. */
   readonly uncompared: readonly string[];
-  /** Submodules that lack their former commit, as a shallow one does after an update. */
+  /** Submodules whose clone lacks the commit that they had at the base, as a shallow clone does after an update. */
   readonly unread: readonly { readonly folder: string; readonly commit: string }[];
 }
 
@@ -75,8 +78,8 @@ export function readCommit(
   const unread: CommitSnapshot['unread'][number][] = [];
 
   /**
-   * Adds the files of one commit of the repository or a submodule, whose folder is `now` and was `then`. Returns false if the commit is
-   * missing.
+   * Adds the files of one commit of the repository or a submodule. `now` is its current folder, and `then` its folder at the base. Returns
+   * false if the commit is missing.
    */
   const add = (now: string, then: string, commit: string): boolean => {
     const [directory, options] = [placeIn(root, now), { isNested: now !== '' }];
@@ -184,7 +187,7 @@ export function changedTargets<T extends TargetWithoutSettings>(past: CommitSnap
   });
 }
 
-/** Whether a file is new, modified or deleted. `file` is relative to the repository root. */
+/** Whether a file is new, or is listed in `past.changed` as modified or deleted. `file` is relative to the repository root. */
 export const isChanged = (past: CommitSnapshot, file: string): boolean =>
   !isUncompared(past, file) && (past.changed.has(file) || !past.files.has(file));
 

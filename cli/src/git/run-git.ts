@@ -1,4 +1,4 @@
-/** Runs git without network access, and without running any program from the repository's configuration. */
+/** Runs local git commands, with network protocols, lazy fetching and the repository's `core.fsmonitor` program disabled. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { Failure } from '../failure';

@@ -34,7 +34,8 @@ export interface LabOutcome extends Occurrences {
   /** Whether `pretty` and `coverage` already include the problems, so that they are not repeated on stderr. */
   readonly statesProblems?: boolean;
   /**
-   * The conclusion. A string describes what ran and follows the number of findings; a function returns a verdict that replaces that number.
+   * The report's closing sentence. A string describes what ran, and is printed after the number of findings. A function returns a verdict,
+   * which replaces that number.
    */
   readonly ran: string | ((report: Report) => string);
   /** Returns notes on what the run did and did not cover. They go to stderr if the format has no room for them. */
@@ -54,7 +55,7 @@ export interface LabRun {
   readonly project: LabProject;
   /** Warns that a file is not run, because its name ends in neither `.race.exs` nor `.drill.exs`. */
   noteMisnamed(file: string): void;
-  /** The findings that `report` would show. It writes nothing. */
+  /** Builds the report without printing it. Writes no file, except the baseline with `--write-baseline`. */
   preview(outcome: Occurrences & Pick<LabOutcome, 'fold'>): Promise<Report>;
   /** Writes the report to stdout and to the files that the flags name. */
   report(outcome: LabOutcome): Promise<{ readonly report: Report; readonly status: ExitStatus }>;

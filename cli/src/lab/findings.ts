@@ -1,4 +1,4 @@
-/** The failures of a run as ordinary findings: one for each rule and line, after the configuration and the suppression comments. */
+/** Converts the failures of a lab run to findings, one per rule and line, and applies the configuration and suppression comments. */
 
 import path from 'node:path';
 import type { UserSettings } from '../../../core/lint/configuration';
@@ -39,11 +39,11 @@ export interface LabFailure {
 export interface Occurrence<F extends LabFailure = LabFailure, S = unknown> {
   readonly failure: F;
   readonly source: S;
-  /** The failure's steps that are in the user's code. */
+  /** Related locations in the user's code, such as the failure's steps and possible causes. */
   readonly related: readonly { readonly message: string; readonly place: Place }[];
   /** The location where earlier releases reported this failure. Suppression comments and baselines apply there too. */
   readonly formerPlace?: Place | undefined;
-  /** The declaration of its store, which is one of `related`. Suppression comments apply there too. */
+  /** The declaration of the failed store, which is also in `related`. Suppression comments apply there too. */
   readonly declared?: Place | undefined;
   readonly designKind?: DesignKind;
 }
@@ -159,7 +159,10 @@ function groupByRuleAndLine(
 
 const maxPaddedLines = 1_000_000;
 
-/** A source that is missing or too short is padded with empty lines, so that its places keep their line numbers. */
+/**
+ * Reads the source files that the occurrences refer to. A missing or short file is padded with empty lines, so that locations keep their
+ * line numbers.
+ */
 function documentsOf({ root, occurrences, isSaved }: Occurrences, disk: RunWorkspace['disk'], shown: PathFormatter): Map<string, Document> {
   const lastLines = new Map<string, number>();
   for (const { failure, related, formerPlace = failure.place } of occurrences) {

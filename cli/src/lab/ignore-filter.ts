@@ -1,4 +1,4 @@
-/** The line that `mix.exs` needs for files in `test/netsplit`. */
+/** Advice on the ignore filter in `mix.exs`, which keeps `mix test` from warning about the files in `test/netsplit`. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { ignoreFilterAdviceFor } from '../../../core/text/ignore-filter';

@@ -5,7 +5,7 @@ import type * as Lab from '../../../lab/index';
 import { Failure } from '../failure';
 import type { Host } from '../terminal/host';
 
-/** A `LabError` becomes a `Failure`: its message, and exit status 2. */
+/** Loads the lab and calls `use` with it. Rethrows a `LabError` as a `Failure`, which gives exit status 2. */
 export async function withLab<T>(host: Pick<Host, 'bundles'>, use: (lab: typeof Lab) => Promise<T>): Promise<T> {
   const bundle = path.join(host.bundles, 'lab.js');
   const lab: typeof Lab = createRequire(bundle)(bundle);

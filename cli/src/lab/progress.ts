@@ -17,7 +17,7 @@ export interface ProgressFormatter<Event extends LabEvent> {
   readonly unit?: string;
   /** The fields of an event in `--format events`, besides `type`. */
   json(event: Event, shown: PathFormatter): object;
-  /** Called for every event. For a `progress` event, returns the details that end the status line. */
+  /** Called for every event of text progress. For a `progress` event, returns the details that end the status line. */
   status(event: Event): readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** The Mix project that `race` or `drill` runs. */
+/** Finds the Mix project that `race`, `drill` or `verify` runs. */
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type * as Lab from '../../../lab/index';

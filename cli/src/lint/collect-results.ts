@@ -36,7 +36,9 @@ export function createResultCollector(cwd: string, disk: RunDisk) {
   };
 }
 
-/** The finding with the paths of its related places and suggested edits relative to the working directory; places in files that cannot be read are left out. */
+/**
+ * Makes the paths of a finding's related locations and suggested edits relative to the working directory. Drops those in unreadable files.
+ */
 function withDisplayPaths<T extends ReportedFinding>(
   finding: T,
   target: Target,

@@ -1,4 +1,4 @@
-/** Tracks which files could be parsed, because only those count as checked. */
+/** Checks files for syntax problems, and counts those that were not fully checked. */
 import { lineStarts, positionAt } from '../../../core/text/positions';
 import type { ReadProblem } from '../../../core/text/problem';
 import type { Coverage, Note } from '../output/report';

@@ -63,7 +63,7 @@ export async function lintProject(
   return { project, ...(await lintPaths([root], { ...wanted, choose }, host, opened)) };
 }
 
-/** The findings of these rules with the code around each, before and after its fix, whatever profile the rules belong to. */
+/** Lints with the `wanted` rules in the strict profile, and returns each finding with the surrounding code before and after its fix. */
 export async function findingFacts(paths: readonly string[], wanted: readonly Rule[], host: Host): Promise<readonly FindingFacts[]> {
   if (wanted.length === 0) return [];
   const asked = { levels: new Map(), profile: 'strict' } as const;

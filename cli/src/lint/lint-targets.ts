@@ -47,7 +47,7 @@ export interface LintRun extends Coverage {
   readonly after: Findings;
   readonly fixes: readonly FixedFile[];
   readonly notes: readonly Note[];
-  /** Number of files that were fully checked. */
+  /** The number of targets, minus those that are `skipped`, `incomplete` or `templates`. */
   readonly files: number;
   /** Number of files that are not lintable text or could not be read. */
   readonly skipped: number;
@@ -98,7 +98,7 @@ interface LoadedGroup extends Pick<LintJob, 'project' | 'previous'> {
   readonly isCold: boolean;
 }
 
-/** Lints all targets, project by project. Writes nothing: fixed texts are only known to `disk`. */
+/** Lints all targets, project by project. Writes no source file: fixed texts stay in memory, in `disk` and in the result. */
 export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const { workspace, disk, targets, rules, fixing = 'none', fixable, past, cwd, timings = noTimings, threads, cache, watch } = request;
   const { projects } = workspace;
@@ -154,7 +154,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     const candidatesOf = onceFor(({ target: { settings }, text }: TargetText) =>
       timings.measure('find candidates', () => steps.candidates({ settings, text, project })),
     );
-    // First find the candidate rules of files that need no parsing for that. Meanwhile a worker parses the wrappers that the other files
+    // Start with the files whose candidate rules can be found without parsing. Meanwhile a worker parses the wrappers that the other files
     // call.
     for (const each of isCold && project ? texts : []) {
       const { settings } = each.target;
@@ -187,8 +187,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     const needed = [...jobs].flatMap(([{ file, settings }, job]) =>
       steps.needsTree(job) ? { path: settings.path, text: codeOf(file, job.text) } : [],
     );
-    // Summarise ahead only files with candidate rules: three quarters of them need a summary, and few others do. A warm cache already has
-    // most.
+    // Workers summarise only files with candidate rules: three quarters of those need a summary, and few other files do. A warm cache
+    // already has most summaries.
     threads?.announce(needed);
     threads?.summarise(isCold ? needed.filter(isProductionSource) : []);
   };

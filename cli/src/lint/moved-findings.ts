@@ -62,7 +62,10 @@ export function baseFindingsWithMoves(then: Findings, now: Findings, changed: Ch
   for (const one of former) bySubject.set(one.subject, [...(bySubject.get(one.subject) ?? []), one]);
 
   const isDeleted = (from: FingerprintedFinding) => changed.get(from.path) === '';
-  /** If the function is still in its file, the finding was fixed there, and the same mistake elsewhere is new. */
+  /**
+   * Whether `from`'s file has lost a clause of the function that now contains `to`. Otherwise the finding was fixed in place, and the same
+   * mistake elsewhere is new.
+   */
   const hasFunctionMoved = (from: FingerprintedFinding, to: FingerprintedFinding) => {
     const { name } = functionOf(from);
     const count = (text: string) => clauseNamesIn(text).filter((other) => other === name).length;

@@ -9,7 +9,9 @@ export interface File {
   readonly text: string;
 }
 
-/** A parser thread's `workerData`. The thread exits when no file is left, which frees its memory. */
+/**
+ * A parser thread's `workerData`. The thread exits after it has parsed the files and served one summary request, which frees its memory.
+ */
 export interface Batch {
   readonly files: readonly File[];
   /** The state of each file's parse, shared by all threads: `stateWaiting`, `stateTaken` or `stateDone`. */

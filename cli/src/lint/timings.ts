@@ -1,4 +1,4 @@
-/** Where the time of a run goes, for `--timings`. */
+/** Measures the time that each step and rule of a run takes, for `--timings`. */
 import { performance } from 'node:perf_hooks';
 import type { Finding, Rule } from '../../../core/lint/rule';
 import { countWithNoun } from '../../../core/text/words';

@@ -1,4 +1,7 @@
-/** Names from other commands, so that `check` need not load them. `npm run generate` writes the JSON. */
+/**
+ * The flag names of every command and the cause ids of `doctor`, so that `check` need not load those commands. `npm run generate` writes
+ * the JSON.
+ */
 import names from './known-names.json';
 
 export const causeIds: readonly string[] = names.causeIds;

@@ -14,7 +14,7 @@ export const outputNameByFlag = {
   'output-file': 'the report',
 };
 
-/** Throws a `Failure` if an output file is not writable, or is also another input or output of the command. */
+/** Throws a `Failure` if an output file is not writable, or if the command line also names it as an input or as another output. */
 export function checkOutputFiles(parsed: ParsedArguments, cwd: string): void {
   if (!Object.keys(outputNameByFlag).some(parsed.has)) return;
   const named = new Map(parsed.positionals.map((file) => [tryResolveTarget(path.resolve(cwd, file), cwd), 'an argument']));

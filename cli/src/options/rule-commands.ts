@@ -2,7 +2,7 @@
 import { labRule } from '../../../core/lint/lab-rules';
 import { causeIds } from './known-names';
 
-/** Each rule is reported by exactly one of these. */
+/** The kinds of run, by which baseline entries are grouped. Each rule belongs to exactly one. */
 export const runKinds = ['check', 'doctor', 'race', 'drill', 'drill --from-tests'] as const;
 
 export type RunKind = (typeof runKinds)[number];

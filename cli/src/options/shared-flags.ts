@@ -12,7 +12,7 @@ export const projectFlags: Flags = {
   'no-progress': { help: 'do not show progress' },
 };
 
-/** The commands differ only in their list of formats and in two defaults. */
+/** Returns the reporting flags of a command. `format` and `failOn` are the defaults to show in the help. */
 export const sharedFlags = (formats: readonly string[], format: string, failOn = 'warning'): Flags => ({
   format: { value: 'FORMAT', help: `${formats.join(', ')}\n(default: ${format})` },
   'output-file': { value: 'FORMAT:PATH', repeatable: true, help: 'also write the report to a file; may be repeated' },

@@ -13,8 +13,8 @@ import { type Coverage, type Findings, foldedByCause, type Note, type Report } f
 import { readTool } from './tool-info';
 
 /**
- * Removes the findings that are in the baseline or at the base commit. With `--write-baseline`, saves all findings there instead of
- * reporting them.
+ * Removes the findings that are in the baseline or at the base commit. With `--write-baseline`, saves all findings to the baseline instead
+ * of reporting them.
  */
 export function applyOrWriteBaseline(
   findings: Findings,

@@ -161,8 +161,8 @@ function countStaleEntries(
 }
 
 /**
- * Returns a test for whether the baseline has a finding under all its `formerPlaces`. A fingerprint depends on the identical code before
- * it, so each place is fingerprinted once, in source order, as in the original report.
+ * Returns a test for whether the baseline has a finding under all its `formerPlaces`. A fingerprint includes the number of earlier findings
+ * with identical code, so each place is fingerprinted once, in source order, as in the original report.
  */
 function createFormerPlaceMatcher(
   baseline: Baseline['entries'],

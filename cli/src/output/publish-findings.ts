@@ -1,4 +1,4 @@
-/** Reports the findings of `doctor`, `race` and `drill` as `check` reports its own. */
+/** Reports the findings of `doctor`, `race`, `drill` and `verify`, with the same formats and baselines as `check`. */
 import path from 'node:path';
 import type { UserSettings } from '../../../core/lint/configuration';
 import type { Severity } from '../../../core/lint/rule';

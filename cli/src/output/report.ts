@@ -18,7 +18,7 @@ export interface ReportedFinding extends LintFinding {
    * relative to the working directory.
    */
   readonly designSubject?: DesignSubject;
-  /** Every format lists the finding before those without this flag, whatever its path. */
+  /** Whether `findingsOf` and SARIF list the finding before those without this flag, whatever its path. */
   readonly isListedFirst?: boolean;
 }
 
@@ -88,7 +88,7 @@ export interface Report {
   readonly tool: ToolInfo;
   /** The working directory, absolute. */
   readonly cwd: string;
-  /** The root of its repository, absolute. */
+  /** The repository root, absolute. */
   readonly root: string;
   /** Whether SARIF has the findings that a comment turned off. */
   readonly listsSuppressed: boolean;

@@ -1,4 +1,6 @@
-/** The user's cache of bytecode. Nothing here throws: a cache that is missing, full, damaged or read-only only makes the start slower. */
+/**
+ * Caches V8 bytecode in the user's cache folder. A cache that is missing, full, damaged or read-only causes no error, only a slower start.
+ */
 import { createHash, randomUUID } from 'node:crypto';
 import { accessSync, constants, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,7 +10,7 @@ import { userCacheFolder } from '../cache/user-folder';
 
 export interface BytecodeEntry {
   read(): Buffer | undefined;
-  /** Creates the folder if it is missing. */
+  /** Whether the cache folder is writable. Creates the folder if it is missing. */
   isWritable(): boolean;
   /** Replaces the entry atomically, so that parallel starts never read a part of it, and removes the oldest entries. */
   write(bytecode: Buffer): void;
@@ -64,7 +66,7 @@ function readEntry(file: string): Buffer | undefined {
   return bytes.toString('latin1', 0, checksumLength) === checksumOf(bytecode) ? bytecode : undefined;
 }
 
-/** CRC-32 is the faster one, but Node has it only since 20.15. */
+/** Uses CRC-32, which is faster, or SHA-1 before Node 20.15, which lacks CRC-32. */
 function checksumOf(bytes: Buffer): string {
   const digest = zlib.crc32 ? zlib.crc32(bytes).toString(16) : createHash('sha1').update(bytes).digest('hex');
   return digest.padStart(checksumLength, '0').slice(0, checksumLength);

@@ -1,4 +1,4 @@
-/** Runs a bundle from V8's bytecode, which its first run compiles and caches. Later runs neither parse nor compile JavaScript. */
+/** Runs a bundle from V8 bytecode, which the first run compiles and caches, so that later runs need not compile the bundle. */
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { debuglog } from 'node:util';

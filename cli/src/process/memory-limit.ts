@@ -1,4 +1,7 @@
-/** V8 reserves 10 GB of addresses for each WebAssembly memory, which `ulimit -v` forbids, unless Node starts with a flag. */
+/**
+ * Works around `ulimit -v`. Unless Node starts with `noTrapHandlerFlag`, V8 reserves 10 GB of address space for each WebAssembly memory,
+ * which can exceed the limit.
+ */
 import { readFileSync } from 'node:fs';
 import { relayDescriptors } from './relayed-input';
 
@@ -16,8 +19,8 @@ function addressLimit(): number | undefined {
 }
 
 /**
- * Under `ulimit -v`, reruns this command in a child process with `noTrapHandlerFlag`, and returns true. When either process ends, so does
- * the other.
+ * Under `ulimit -v`, reruns this command in a child process with `noTrapHandlerFlag`, if that is needed and possible. Returns whether it
+ * did. When either process ends, so does the other.
  */
 export function restartUnderLimit(): boolean {
   if (process.env[restartedEnvVar]) {
@@ -50,7 +53,7 @@ export function restartUnderLimit(): boolean {
   return true;
 }
 
-/** Returns an explanation if `ulimit -v` caused the error, otherwise undefined. */
+/** Returns advice if the error is an allocation failure and `ulimit -v` is set, otherwise undefined. */
 export function memoryLimitMessage(error: unknown): string | undefined {
   if (!/WebAssembly.*(?:allocate|[Oo]ut of memory)|ENOMEM/.test(String(error))) return undefined;
   const limit = addressLimit();

@@ -9,9 +9,9 @@ const nodeMajorVersion = Number.parseInt(process.versions.node, 10);
 export function tuneForCommands(): void {
   if (nodeMajorVersion > 24) return;
   // Optimise WebAssembly only in long runs: the grammar's largest functions take longer to optimise than a whole small run, and the process
-  // would wait for that at exit. Each call uses up to its function's length of this budget.
+  // would wait for that at exit. Each call deducts at most the called function's size from this budget.
   setFlagsFromString('--wasm-tiering-budget=500000000');
-  // By default V8 lets the heap grow to four times the size of the live objects.
+  // Limit heap growth: by default V8 lets the heap grow to four times the size of the live objects.
   setFlagsFromString('--heap-growing-percent=20');
 }
 

@@ -58,8 +58,8 @@ export async function candidatesFor(
 }
 
 /**
- * Opens the project with the `edited` texts in place of the saved ones, and returns a function that lints one of its files. `compiled` has
- * paths as the compiler saw them, which may be symbolic links.
+ * Opens the project with the `edited` texts in place of the saved ones. Returns its facts (`scene`) and a function that lints one file, or
+ * undefined if it cannot be read. `compiled` has paths as the compiler saw them, which may be symbolic links.
  */
 export async function openEditedProject(
   root: string,

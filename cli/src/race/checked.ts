@@ -41,7 +41,7 @@ export function describeLeftOut(writes: Writes | undefined): string | undefined 
 }
 
 export function checkedLines({ functions, writers, writes }: Coverage, shown: PathFormatter, isCrashOnly = false): readonly string[] {
-  // Skip names without an arity: they are Ash actions, which are already in the count.
+  // Skip names without an arity: they are Ash actions, which the count of writing functions already includes.
   const unnamed = writes?.leftOut.filter(({ name }) => name?.includes('/') !== false);
   const libraries = [...new Set(unnamed?.flatMap(({ library, isOwnTable }) => (isOwnTable && library) || []))];
   const uncounted = libraries.length > 0 ? ` What writes through ${joinWithAnd(libraries)} is not in that count.` : '';

@@ -8,8 +8,8 @@ import type { RaceFailure } from '../../../lab/race/result';
 const revisedAdvice = new WeakMap<RaceFailure, string>();
 
 /**
- * Updates the advice for a finding's failures in all reports, so that it recommends no rejected edit. A unique index is also dropped if
- * there were candidates and none was an index.
+ * Updates the advice for a finding's failures in all reports, so that it recommends no rejected edit. Also stops recommending a unique
+ * index if candidates were built and none of them was one.
  */
 export function reviseAdvice(failures: readonly RaceFailure[], built: readonly Candidate[], fix: Fix): string {
   const ruledOut = built.filter(({ title }) => fix.tried.some((each) => each.title === title)).map(({ kind }) => kind);

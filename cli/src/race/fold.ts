@@ -14,7 +14,10 @@ import { type Findings, findingsOf, lineRange, severities } from '../output/repo
 import type { RaceFinding } from './findings';
 import { confirmsWarning, type LintWarning, type LintWarningSource } from './warnings';
 
-/** For each failure, the line at which its stale row is first used on the way to the update. */
+/**
+ * The cause of a failure: the line where its stale row is first used before the update. Has only failures that share their update with a
+ * failure at another line.
+ */
 type Causes = ReadonlyMap<RaceFailure, Place>;
 
 /** Analyses the source, and returns a function that merges this run's findings by cause. */
@@ -55,7 +58,7 @@ function mergeByCause(all: Findings, causes: Causes, warnings: readonly LintWarn
       a.failure.rank - b.failure.rank,
   );
   const groups = groupBy(headFirst, (finding) => {
-    // A finding that also fails for another cause stays separate, because it needs its own fix.
+    // A finding that also fails for another cause needs its own fix, so it stays separate, unless it is located at its cause.
     const failing = finding.occurrences.filter(({ failure }) => failure.severity !== 'info' || failure === finding.failure);
     const [cause, ...more] = new Set(failing.map(({ failure }) => causes.get(failure)).map((place) => place && keyOf(place)));
     return cause === undefined || (more.length > 0 && !isAtCause(finding)) ? finding : `${finding.rule.id} ${cause}`;

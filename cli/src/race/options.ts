@@ -78,10 +78,7 @@ export function readRaceOptions(parsed: ParsedArguments): Omit<RaceOptions, 'cwd
   };
 }
 
-/**
- * Chooses the source of the scenarios: tests, `--call` or race files. All validation that needs no Elixir happens here, before anything
- * runs.
- */
+/** Chooses the source of the scenarios (tests, `--call` or race files), and validates the related flags before anything runs. */
 export function plannerOf(
   parsed: ParsedArguments,
   { lab, project, noteMisnamed }: LabRun,

@@ -27,7 +27,10 @@ export interface RaceSummary {
 
 const maxRowsInFull = 10;
 
-/** `unfixed` is the report before any edit was applied. */
+/**
+ * Sorts the scenarios by status, and marks failed ones as `fixed` or `known` if `report` no longer has their finding. `unfixed` is the
+ * report before any edit was applied.
+ */
 export function summarise(race: RaceReport, report: Report, unfixed: Report = report): RaceSummary {
   const idsIn = (some: Report) =>
     new Set(
@@ -52,7 +55,10 @@ export function formatSummary(summary: RaceSummary, shown: PathFormatter, colour
   ]);
 }
 
-/** Returns a row per scenario. A long run omits passes, known failures, and optional scenarios without a result. */
+/**
+ * Returns a row per scenario, merging identical rows. A long list omits passes, known failures and optional scenarios that did not run, or
+ * every row if no application code was checked.
+ */
 function rowsOf({ race, results }: RaceSummary): readonly Row[] {
   const isMinor = ({ status, scenario }: ReportedScenario) =>
     status === 'passed' ||
@@ -143,7 +149,8 @@ export function verdictOf(summary: RaceSummary): string {
 }
 
 function outcomeOf({ race, results }: RaceSummary): string {
-  // A left-out group with no statements is a request or event whose write was raced without the check before it, so "All" would overstate.
+  // Do not claim "All" if a left-out group has no statements. Such a group is a request or event whose write was raced without the check
+  // that precedes it.
   const isWhole = !race.checked.writes?.leftOut.some(({ reason, statements }) => statements === 0 && !nonGapReasons.includes(reason));
   const { failed = 0, passed = 0, fixed = 0, known = 0 } = countByStatus(statusOrder, results);
   const kind = results.every(({ scenario }) => scenario.place?.path.endsWith('.race.exs')) ? 'saved race' : 'race';

@@ -23,7 +23,9 @@ export interface LintWarning {
   readonly place: Place;
   /** The finding's line and its related lines in the same file, such as that of the read. */
   readonly lines: readonly Place[];
-  /** The calls in the same function that write the flagged value, such as the one that runs an `Ecto.Multi`. */
+  /**
+   * The calls in the same clause that depend on the flagged code and so may perform its write, such as the call that runs an `Ecto.Multi`.
+   */
   readonly writes: readonly Place[];
   /** The enclosing function, such as `Shop.buy`, or its nearest public callers if it is private. */
   readonly functions: readonly string[];
@@ -31,9 +33,12 @@ export interface LintWarning {
 
 /** Neither method rejects on a lint error, because a race's result is valid without lint findings. */
 export interface LintWarningSource {
-  /** Lints the whole project, and returns the public functions that reach a finding. */
+  /** Lints the whole project, and returns the public functions that contain a finding, or reach it through private functions. */
   functionsIn(root: string): Promise<readonly string[]>;
-  /** Returns the lint findings that the failures may confirm. Lints only their files, or reuses the result for the whole project. */
+  /**
+   * Returns the lint findings that the failures may confirm. Lints only the failures' files, unless the whole project has been linted
+   * already.
+   */
   near(failures: readonly RaceFailure[], root: string): Promise<readonly LintWarning[]>;
 }
 

@@ -24,7 +24,7 @@ export interface Host {
   readInput(most: number): Promise<Buffer>;
   /** Prints a note or an error on stderr. */
   note(message: string): void;
-  /** The progress line, present if stderr is a terminal. `stdout` and `note` erase it before they write. */
+  /** The progress line, present if stderr is a terminal other than a dumb one. `stdout` and `note` erase it before they write. */
   readonly statusLine?: StatusLine | undefined;
 }
 

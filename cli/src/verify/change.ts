@@ -1,4 +1,4 @@
-/** Builds the diff of a fix for the team's knowledge base, with secrets masked. */
+/** Builds the diff of a fix for the team's knowledge base, masking text that looks like a secret. */
 import path from 'node:path';
 import { structuredPatch } from 'diff';
 import { maskElixir } from '../../../core/text/mask';

@@ -1,4 +1,7 @@
-/** Sums up the default scenarios of `netsplit verify`, for the terminal, the MCP answer and the record. */
+/**
+ * Summarises the default scenarios of `netsplit verify` (the built-in drill scenarios that run alongside drill files), for the terminal,
+ * the MCP answer and the knowledge base.
+ */
 import type { Check } from '../../../lab/verify/result';
 
 type Outcome = Pick<Check, 'kind' | 'name' | 'status'>;

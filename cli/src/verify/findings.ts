@@ -27,7 +27,10 @@ export const occurrencesOf = ({ checks }: VersionResults): readonly Occurrence<F
     })),
   );
 
-/** Returns the suppressed failures of both versions, applying each version's own comments, configuration and baseline. */
+/**
+ * Returns the failures that are not reported as an error or warning under their own version's comments, configuration and baseline. The old
+ * version is checked only if the new one has such failures.
+ */
 export async function silencedFailures(
   run: VerifyRun,
   parsed: ParsedArguments,

@@ -1,4 +1,4 @@
-/** A verified fix as the Markdown of a bug investigation. It states only what the runs showed. */
+/** Renders a verified fix as a bug investigation in Markdown: symptoms, evidence, the user's root cause, the diff and the verification. */
 import { homedir, tmpdir } from 'node:os';
 import { bullets, codeSpan, fencedCodeLines, joinLines, proseMarkdown } from '../../../core/text/markdown';
 import { mask } from '../../../core/text/mask';
@@ -39,7 +39,10 @@ function withoutLocalPaths(line: string, { root, repository }: VerifyRun): strin
     .replace(new RegExp(`(?<![\\w.])(?:${directories})(?![\\w-])`, 'g'), (found) => short[found] ?? found);
 }
 
-/** Converts text to one line of Markdown without secrets or local paths. All markup except code spans is escaped. */
+/**
+ * Converts text to one line of Markdown, masking recognised secrets and replacing local directories. All markup except code spans is
+ * escaped.
+ */
 export const shareableMarkdown = (text: string, run: VerifyRun): string => proseMarkdown(withoutLocalPaths(mask(oneLine(text)), run));
 
 /** `rootCause` is Markdown. `flags` are the command-line flags that affected the runs. */

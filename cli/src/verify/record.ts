@@ -66,8 +66,8 @@ function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parse
 const titleOf = ({ kind, name }: Check): string => (kind === 'drill' ? name.replace(/ \([^()]*\)$/, '') : name);
 
 /**
- * Whether the files that the fix changes are identical at the `earlier` commit and the compared one. If not, the same race or drill has
- * caught a different bug.
+ * Whether the files that the fix changes are identical at the `earlier` commit and at the commit of `--against`. If not, the same race or
+ * drill is assumed to have caught a different bug.
  */
 function hasSameCode(earlier: string, { root, commit, changed }: VerifyRun): boolean {
   if (!/^[0-9a-f]{12}$/.test(earlier)) return false;

@@ -39,7 +39,10 @@ export function occurrencesOf({ failures }: Pick<TestDrillReport, 'failures'>): 
   });
 }
 
-/** `known`: its failures are in the baseline, or their rule is off. `fixed`: `--fix` has removed them. */
+/**
+ * A store's result, with two more statuses. `known`: its failures are in the baseline, or their rule is off. `fixed`: its failure is no
+ * longer reported and has a proven fix.
+ */
 export interface ShownStore extends Omit<StoreResult, 'status'> {
   readonly status: StoreResult['status'] | 'known' | 'fixed';
 }
@@ -63,7 +66,7 @@ export function storesOf({ results }: Report, { stores, failures }: TestDrillRep
 /** Whether a run on two nodes reached a verdict on the store. A run without any such store is not a pass. */
 export const hasTwoNodeVerdict = ({ status }: ShownStore): boolean => ['failed', 'fixed', 'known', 'passed'].includes(status);
 
-/** As in `race`, running out of the time budget is a problem only if no store has a verdict yet. */
+/** Reports a run that stopped early. As in `race`, running out of the time budget is a problem only if no store has a verdict yet. */
 export function problemsOf({ stopped, stores }: TestDrillReport): readonly Problem[] {
   return stopped && (stopped.why !== 'time-budget' || !stores.some(hasTwoNodeVerdict))
     ? [{ message: `not all tests ran: ${stopped.message}` }]

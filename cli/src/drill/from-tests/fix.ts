@@ -1,4 +1,7 @@
-/** `--diff` and `--fix`: hands the lab the edits that `check` has for a store, and reports those that it has proven. */
+/**
+ * Supports `drill --from-tests` with `--diff` or `--fix`: collects the lint rules' edits for a failed store as candidate fixes, and matches
+ * the lab's results to the findings.
+ */
 import { lintCandidatesAt } from '../../../../core/race-fixes/suggested';
 import type { Edit, Fix } from '../../../../lab/race/proof/edit';
 import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';
@@ -45,7 +48,7 @@ export async function editsFor(
   return edits;
 }
 
-/** The errors and warnings of a report that are to be fixed. */
+/** Returns the report's errors and warnings, limited to the line of `--finding` if that flag is given. */
 export function findingsToFix(report: Report, { only }: FixOptions) {
   const all = storeFindingsOf(report).flatMap(({ path, finding }) => {
     const [{ line }, advice] = [finding.failure.place, adviceForStore(finding.failure)];

@@ -36,7 +36,7 @@ export interface RaceFixTarget extends RaceTarget, FixTarget {
 
 const lineOf = (report: Report, file: string, { range }: Pick<RaceFinding, 'range'>) => regionOf(report, file, range).start.line;
 
-/** The errors and warnings of a report, in the order in which to fix them. `root` is that of the Mix project. */
+/** Returns the errors and warnings to fix, limited by `--finding`, in the order in which to try them. `root` is the Mix project's root. */
 export function chooseFindings(
   report: Report,
   { only }: FixOptions,

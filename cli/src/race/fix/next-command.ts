@@ -2,7 +2,7 @@
 import type { Report } from '../../output/report';
 import { type RaceFinding, raceFindingsOf } from '../findings';
 
-/** Whether `--fix` is likely to have an edit. Its edits target writes through an Ecto Repo. */
+/** Whether `--fix` is likely to have an edit for the finding, judging mainly by an SQL write among its steps. */
 const mayHaveEdit = ({ severity, failure: { rule, steps, remedy } }: RaceFinding): boolean =>
   (severity === 'error' || severity === 'warning') &&
   rule !== 'race-nodes-differ' &&
