@@ -19,7 +19,7 @@ export interface PreparedProgram {
   readonly landmarks: DrillHistory['landmarks'];
   /** The user's function that each expression calls. */
   readonly targets: Readonly<Partial<Record<'setup' | 'observe' | 'write', Place>>>;
-  /** The expressions that have no target, but reach the user's code in another way. */
+  /** The expressions that have no entry in `targets`, but reach the user's code in another way. */
   readonly own: readonly ('setup' | 'observe' | 'write')[];
   readonly invariants: readonly Invariant[];
   readonly calls: readonly { readonly index: number; readonly target?: Place; readonly own: boolean }[];

@@ -39,8 +39,8 @@ export class Caller {
   }
 
   /**
-   * Makes the calls on `member`, skipping those that it cannot make. With `unjudged` the outcomes are not recorded, so the calls may fail,
-   * like a read of a key that does not exist yet.
+   * Makes the calls on `member`, skipping those that are for the other version or lack a usable `start` result. With `unjudged` the
+   * outcomes are not recorded, so a failure, such as a read of a key that does not exist yet, is not reported.
    */
   async make(member: Member, wanted: readonly KeyedCall[], i: number, unjudged = false): Promise<readonly AgentOutcome[]> {
     const calls = wanted.flatMap(({ call, key }) => {
@@ -71,7 +71,7 @@ export class Caller {
     const index = starts.filter((each) => !this.calls[each]?.only || this.#started.has(`${each} ${key}`)).at(-1);
     const started = this.#started.get(`${index} ${key}`);
     if (!started || (started.isPid && key <= this.#lastStaleKey)) return undefined;
-    // Skip a call that would pass a whole struct to the other version: the drill itself would cause that clash.
+    // Skip a call that would pass a whole map or struct to the other version: the drill itself would cause that incompatibility.
     return started.isMap && started.on.version !== member.version && /\bstarted\b(?!\.)/.test(text) ? undefined : started.term;
   }
 }

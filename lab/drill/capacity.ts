@@ -13,7 +13,7 @@ export interface Capacity {
 /** Nodes are mostly idle, so the CPU limits only how many can boot at once. */
 const nodesPerCore = 6;
 const bytesPerNode = 300e6;
-/** A small pool, and a connection for notifications. */
+/** The minimum: enough for a small pool, plus one connection for notifications. */
 const connectionsPerRepo = 4;
 
 export function capacityOf(

@@ -45,7 +45,7 @@ export class Cluster extends Recorder {
     super(options.signal);
   }
 
-  /** The nodes that have the application (not the console), sorted by label. */
+  /** All nodes except the console, including terminated ones, sorted by label. */
   get members(): readonly Member[] {
     return applicationMembers(this.#members);
   }

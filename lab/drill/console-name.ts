@@ -1,4 +1,4 @@
-/** The node name of the console. */
+/** Names the console: the node without the application that joins the cluster in the `console` scenario. */
 import { LabError } from '../error';
 import type { DrillSpec } from './spec';
 

@@ -11,11 +11,13 @@ const firstRunMs = 5000;
 /** The control node may have booted a little later than the cluster. */
 const marginMs = 3000;
 const catchUpMs = 20_000;
-/** More rounds of changes than a default chain of scenarios makes. */
+/** The rounds of changes that the control makes if it runs before the clusters. Exceeds those of a default chain of scenarios. */
 const defaultChangeRounds = 16;
 
 export class Control {
-  /** Resolves when the node has booted or waits for other nodes, and clusters may start. */
+  /**
+   * Resolves when the node's boot has ended or is waiting for other nodes. With `runsAlone`, resolves only after the control has closed.
+   */
   ready: Promise<Stage> | undefined;
   #exercised: Promise<void> | undefined;
 

@@ -76,7 +76,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     gaps,
     ...(split && { splitRead: predicate?.text ?? `${split.text} in [true, node(), :leader, :primary, :master]` }),
     ...(traffic.caveat && { caveat: traffic.caveat }),
-    // With a caveat the explored calls do not count, but expressions that the user wrote still do.
+    // A caveat means that `--explore` called or wrote nothing. Its calls then do not count, but the user's own expressions still do.
     checked: traffic.caveat
       ? own.expressions.length > traffic.checked.length || (amounts.length > 0 && !!expressions.setup)
       : amounts.length > 0,
@@ -134,7 +134,7 @@ function ownCoverageOf({ history, baseline, looks, records, judged, sharedViews,
   const { expressions, invariants } = history.drill;
   const ownCode = ownCodeOf(history, baseline, looks);
   const data = [expressions.write, expressions.observe].flatMap((each) => each ?? []);
-  // A table that is read directly holds the user's state if their code filled it.
+  // An expression that calls no user code, such as a direct table read, still counts if a setup in the user's code created the data.
   const isOwnData = data.some(reachesOwnCode) || (survives && reachesOwnCode(expressions.setup));
   const ownInvariants = invariants.filter((invariant) =>
     invariant.kind === 'unique-name'

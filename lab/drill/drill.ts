@@ -1,4 +1,4 @@
-/** `netsplit drill`: plans the drills, and runs one after the other. Start here. */
+/** The entry point of `netsplit drill`: plans the drills, and runs them sequentially. */
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import type { DrillHistory } from '../history/drill';

@@ -118,7 +118,10 @@ const uniqueByName = (omissions: readonly Omission[]): readonly Omission[] => [
   ...new Map(omissions.map((each) => [each.name, each])).values(),
 ];
 
-/** Tries the functions on two nodes. A failed start only drops them: the drill's own boots decide whether it is an error. */
+/**
+ * Tries the functions on two nodes. If the start or the rehearsal fails, returns them all as `dropped` instead of throwing: the drill's own
+ * boots decide whether a failed start is an error.
+ */
 async function rehearseOn(
   node: LabNode,
   pair: RehearsalPair,

@@ -61,7 +61,7 @@ function mergeCrashLines(details: readonly string[]): readonly string[] {
   return [...lines.values()].map(({ nodes, text }) => text(nodesText([...nodes].sort())));
 }
 
-/** Returns a hint about `--settle` for a problem that outlasted the recovery wait, since it might have resolved later. */
+/** Returns a hint about `--settle` for a problem that outlasted the recovery wait, since the problem might have resolved later. */
 function settleHintOf({ events }: Timeline, { lasting, at }: DetectedProblem): readonly string[] {
   const wait = events.filter((event) => event.type === 'judged').find((event) => event.at === at);
   if (!lasting || !wait) return [];

@@ -9,8 +9,8 @@ interface Outcome {
 }
 
 /**
- * Replaces failures with a doubt once the fence has blocked anything in this cluster. A blocked access can crash a process or lose state,
- * immediately or in a later scenario.
+ * Discards the run's failures and marks it inconclusive if the fence blocked anything in this cluster up to time `to`. A blocked access can
+ * crash a process or lose state, immediately or in a later scenario.
  */
 export function discountFenceFailures<Run extends Outcome>(events: readonly DrillEvent[], from: number, to: number, run: Run): Run {
   const met = events.flatMap((event) => (event.type === 'fence' && event.at <= to ? [event] : []));

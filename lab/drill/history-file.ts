@@ -1,4 +1,4 @@
-/** Reads a saved history. Every field is checked, so that the oracles and the picture can trust the types. */
+/** Parses a saved history. Every field is validated, so that the oracles and the picture can trust the types. */
 import { LabError } from '../error';
 import type {
   DrillEvent,

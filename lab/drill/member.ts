@@ -31,7 +31,7 @@ export function applicationMembers(members: ReadonlyMap<Label, Member>): readonl
   return [...members.values()].filter(({ node }) => node.label !== consoleLabel).sort((a, b) => a.node.label.localeCompare(b.node.label));
 }
 
-/** Awaits `call`, rethrowing only agent errors from a live node. A node may exit at any time, and the timeline already records that. */
+/** Awaits `call`, ignoring every error except an `AgentError` from a live node. A node may exit at any time, which the timeline records. */
 export async function ignoreNodeExit(member: Member, call: Promise<unknown>): Promise<void> {
   await call.catch((error) => (error instanceof AgentError && isAlive(member) ? Promise.reject(error) : undefined));
 }

@@ -28,7 +28,7 @@ export class Recorder {
     await delay(ms, undefined, { signal: this.signal }).catch(() => this.signal.throwIfAborted());
   }
 
-  /** Rejects as soon as the cluster stops. */
+  /** Awaits `work`, but rejects as soon as the cluster stops. */
   race<T>(work: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const abort = () => reject(this.signal.reason);

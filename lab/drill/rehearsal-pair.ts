@@ -26,7 +26,10 @@ export class RehearsalPair {
     private readonly signal: AbortSignal,
   ) {}
 
-  /** As in a drill, the second node joins when the first has booted or waits for it. If only the second fails, the first goes on alone. */
+  /**
+   * Starts the first node, then the second once the first has booted or is waiting for a peer. If only the second fails, the first
+   * continues alone.
+   */
   async start(): Promise<void> {
     const { first, second } = this;
     await this.#introduce([]);

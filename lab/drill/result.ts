@@ -49,7 +49,7 @@ export interface DrillFailure {
 export interface ScenarioOutcome {
   readonly scenario: ScenarioName;
   readonly status: DrillStatus;
-  /** Why it is inconclusive or did not run. */
+  /** Why the scenario is inconclusive or did not run. */
   readonly reason?: string;
   readonly runs: { readonly failed: number; readonly of: number };
   /** Noteworthy events that are not failures, such as two holders of a name during a cut. */
@@ -61,7 +61,7 @@ export interface DrillResult {
   readonly drill: DrillOutline;
   readonly status: DrillStatus;
   readonly scenarios: readonly ScenarioOutcome[];
-  /** One for each rule, place and scenario. */
+  /** The failures, deduplicated by rule, location and scenario. */
   readonly failures: readonly DrillFailure[];
   readonly watched: {
     readonly names: readonly string[];
@@ -77,7 +77,7 @@ export interface DrillResult {
   readonly splitRead?: string;
   /** Sentences on what was watched and what was not. */
   readonly coverage: readonly string[];
-  /** Coverage gaps of this run that the user can close. */
+  /** The gaps in this run's coverage, if nothing failed, followed by the history's notes. */
   readonly gaps?: readonly string[];
 }
 

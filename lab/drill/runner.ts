@@ -41,7 +41,7 @@ export interface RunnerOptions {
 /** After this many failed cluster boots in one repetition, scenarios that need a running cluster are skipped. */
 const maxFailedBoots = 2;
 
-/** Whether the first cluster is certain to boot its nodes sequentially. If not, the drill boots a separate reference cluster that way. */
+/** Whether the first cluster is expected to boot its nodes sequentially. If not, the drill boots a separate reference cluster that way. */
 function firstClusterBootsSequentially(chains: PlannedDrill['chains']): boolean {
   const { form = bootOneByOne, obstacle } = scenarios[chains[0]?.[0] ?? 'boot'];
   return form === bootOneByOne && (!obstacle || chains.flat().every((name) => !scenarios[name].form));
@@ -156,7 +156,7 @@ export class Runner {
         names: this.#names,
         mixEnv: this.lab.project.mixEnv,
         signal: this.#signal,
-        // A shared store still holds the values of earlier clusters.
+        // Keep values unique across clusters if they share a store, since it still holds the earlier clusters' writes.
         nextValue: traits.shared ? nextValue : () => ++count,
         onStep: isControl || role === 'reference' ? () => {} : onStep,
         prepare: (node, version) =>
@@ -247,8 +247,8 @@ export class Runner {
       end(reason);
       this.hasResults = true;
     } catch (error) {
-      // If an unusual boot order may have broken the expression, end only this scenario. A sequentially booted cluster will reveal a real
-      // error.
+      // End only this scenario if a script step was invalid, or if an unusual boot order or the fence may have broken the expression. An
+      // error that is unrelated to the boot order recurs on a sequentially booted cluster.
       const bootsUsually = (each: ScenarioName) => (scenarios[each].form ?? bootOneByOne) === bootOneByOne;
       const mayBeBoot = stage.cluster.up.length > 0 && !bootsUsually(name) && this.drill.outline.scenarios.some(bootsUsually);
       const mayBeFence = stage.cluster.events.some(({ type }) => type === 'fence');

@@ -1,6 +1,6 @@
-/** Typed validators for parsed JSON. Declaring one as `Check<T>` makes the compiler verify it against `T`. */
+/** Typed validators for parsed JSON. Declaring one as `Validator<T>` makes the compiler verify it against `T`. */
 
-/** Returns a copy without unknown fields, or throws a `Mismatch`. */
+/** Returns the validated value without unknown fields, or throws a `ValidationError`. */
 export type Check<T> = (value: unknown) => T;
 
 /** A validation error. The message describes the value expected at `path`. */

@@ -20,7 +20,7 @@ export interface Script {
   readonly timeoutMs?: number;
   /** Whether the script shifts a clock. That needs instrumented nodes, which boot more slowly. */
   readonly shiftsClock: boolean;
-  /** The nodes that its steps name literally. */
+  /** The nodes that the script names literally, so that they can be validated before the drill runs. */
   readonly mentions: readonly { readonly node: string; readonly line: number }[];
 }
 
@@ -44,7 +44,7 @@ export interface DrillSpec {
   readonly observe?: Expression;
   readonly write?: Expression;
   readonly calls?: readonly Call[];
-  /** For how many values of `key` the calls are made. */
+  /** The number of keys for which each call is made. */
   readonly keys?: number;
   /** Set if `--explore` generated the calls. */
   readonly explored?: Exploration;
@@ -54,6 +54,6 @@ export interface DrillSpec {
   readonly from?: string;
   /** The user's reason why unavailability is acceptable. Used by `netsplit verify`. */
   readonly acceptUnavailable?: string;
-  /** A `unique-name` has the name as its expression. */
+  /** For a `unique-name` invariant, `expression` is the registered name. */
   readonly invariants?: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Expression })[];
 }

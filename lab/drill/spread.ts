@@ -50,7 +50,7 @@ export class PropagationProbe {
         if (spread.unseen.some((label) => this.cluster.member(label).version === member.version))
           this.#local.add(`${change} ${spread.call}`);
       }
-      // Repeat a node-local change on every node, since a later removal is only observable where the cache has the entry.
+      // Repeat a node-local change, such as a cache write, on every node: a later removal is observable only on nodes that have the entry.
       if (![...now.keys()].some((call) => this.#local.has(`${change} ${call}`))) continue;
       for (const other of this.cluster.members) if (other !== member) await this.caller.make(other, [{ call: change, key }], i);
       now = await this.#answers([key]);

@@ -47,7 +47,7 @@ export interface StageOptions extends ClusterOptions {
 
 /** A cluster has settled once nothing was wrong for this long, in at least this many looks. */
 const settleThreshold = { ms: 1500, looks: 4 };
-/** A wait times out only after one look per this interval, or at three times its limit if looks are slower than that. */
+/** If looks average longer than this, a wait's time limit is extended, up to threefold. */
 const slowLookMs = 750;
 /** How long a restarted process gets to restore its state, unless `settle` is set. */
 const restoreMs = 6000;
@@ -111,7 +111,8 @@ export class Stage {
   }
 
   /**
-   * Whether writes still failed after the cluster settled. This does not end the scenario, since the control may show that it is by design.
+   * Whether writes still failed after the cluster settled. This does not end the scenario, since the control run may show that the errors
+   * are by design.
    */
   get isUnavailable(): boolean {
     return outagesOf(this.history, this.timeline).some(({ isFailure, period }) => isFailure && period.kind === 'recovered');
@@ -148,7 +149,9 @@ export class Stage {
     return this.watch.heldBy(label).filter((holder) => isRole(holder) || names.get(nameKey(holder))?.isLasting);
   }
 
-  /** Returns the nodes that are up, most important first: ranked by roles and leaders, then names, then the user's processes. */
+  /**
+   * Returns the nodes that are up, most important first: ranked by roles, then `:ra` leaders, names, Oban leaders and the user's processes.
+   */
   byImportance(labels = this.cluster.up): readonly Label[] {
     const weightOf = (label: Label) => {
       const held = this.heldBy(label).map(({ registry }) => ({ role: 1e9, ra: 1e7, oban: 900 })[registry as string] ?? 1000);
@@ -158,13 +161,13 @@ export class Stage {
     return labels.filter((label) => this.cluster.up.includes(label)).sort((a, b) => weightOf(b) - weightOf(a));
   }
 
-  /** Lets time pass, and ends with a look. */
+  /** Sleeps for `ms`, then waits for a fresh look. */
   async hold(ms: number): Promise<void> {
     await this.cluster.sleep(ms);
     await this.watch.now();
   }
 
-  /** Waits until `isDone` holds after a look. Returns whether it did. */
+  /** Waits until `isDone` is true after a look. Returns false on timeout. */
   async until(isDone: () => boolean, limitMs: number): Promise<boolean> {
     const since = this.cluster.now();
     for (let looks = 1; ; looks++) {
@@ -174,7 +177,7 @@ export class Stage {
     }
   }
 
-  /** Waits until every role has a holder. Faults target the holder, which the last look may have missed. */
+  /** Waits up to `takeoverMs` until every role seen so far has a holder. Faults target the holder, which the last look may have missed. */
   async untilRolesAreHeld(): Promise<void> {
     const roles = [...stateOf(this.timeline).names].filter(([, { registry }]) => registry === 'role');
     const areHeld = () => roles.every(([key]) => liveHolders(stateOf(this.timeline)).has(key));
@@ -182,8 +185,8 @@ export class Stage {
   }
 
   /**
-   * Waits until each of `held` has a holder among `labels`, and one of those nodes accepts writes. A timeout is not a failure, since not
-   * every application fails over.
+   * Waits until each of `held`, except on-demand names, has a holder among `labels`, and one of those nodes accepts writes, if the drill
+   * makes any. A timeout is not a failure, since not every application fails over.
    */
   async untilTakenOver(held: readonly Holder[], labels: readonly Label[], limitMs: number): Promise<void> {
     const since = this.cluster.now();
@@ -238,7 +241,7 @@ export class Stage {
     this.watch.isObserving = false;
   }
 
-  /** Writes without a pause until there have been this many, or the time is over. */
+  /** Writes back to back on the first node until the timeline has `count` writes, or `limitMs` has passed. */
   async writeUpTo(count: number, limitMs: number): Promise<void> {
     const [member] = this.cluster.members;
     const end = this.cluster.now() + limitMs;
@@ -246,7 +249,7 @@ export class Stage {
       await this.#workload.writeOn(member);
   }
 
-  /** Keeps writing until it is clear whether calls that fail are a handover or an outage. */
+  /** Lets the workload run until failing writes can be classified as a brief handover or an outage. */
   async #whileCallsFail(): Promise<void> {
     const limitMs = 3 * Math.max(this.history.settle.ms, defaultSettleMs);
     for (const since = this.cluster.now(); this.cluster.now() - since < limitMs; await this.watch.next()) {

@@ -10,7 +10,7 @@ import { bootingTimeoutMs, type ExitCause, type Member } from './member';
 
 const loadedModules = request<NoArgument, number>('Netsplit.Node', 'loaded_modules');
 
-/** A boot that has loaded no module for this long waits for something, such as a quorum. */
+/** A boot that has loaded no module for this long is assumed to be waiting, e.g. for a quorum. */
 const stallMs = 2500;
 const pollIntervalMs = 250;
 
@@ -32,7 +32,10 @@ export async function checkNoUnknownNodes(members: readonly Member[], names: Rea
   if (missing.length > 0) throw missingNodesError([...new Set(missing)].sort(), own);
 }
 
-/** Sets the member's `bootError`. Throws where the cause is the user's input rather than the cluster. */
+/**
+ * Classifies a failed boot, and sets `member.bootError`. Throws if the cause is a taken port, a missing environment variable or an unknown
+ * node, since those are not findings.
+ */
 export async function explainFailedBoot(
   member: Member,
   failure: Error,

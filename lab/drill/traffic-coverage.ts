@@ -10,7 +10,7 @@ import { stateOf } from '../oracles/drill/state';
 import { calledFunctionName, listOf } from '../oracles/drill/text';
 
 export interface TrafficCoverage {
-  /** The user's calls that had to work after each fault. */
+  /** The source text of the calls into the user's code that had to work after each fault. */
   readonly checked: readonly string[];
   readonly lines: readonly string[];
   readonly doubts: readonly string[];
@@ -50,7 +50,7 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
   const { calls = [] } = drill;
   const outcomes = clusters.flatMap(({ events }) => events.flatMap((event) => (event.type === 'calls' ? event.outcomes : [])));
   const worked = workingCalls(history);
-  // Accept any success for new-version calls and removals, which are first made mid-deploy and after the last fault.
+  // Accept any success for version-specific calls and removals, which may first be made mid-deploy or after the last fault.
   const works = (index: number) =>
     worked.has(index) ||
     ((calls[index]?.only || calls[index]?.role === 'remove') && outcomes.some(({ call, error }) => call === index && !error));

@@ -66,7 +66,10 @@ export class Traffic {
     return this.#origins.has(name);
   }
 
-  /** Makes each call for each key. Reads come before changes, so that a process that they start is seen in its first state. */
+  /**
+   * Creates the initial state by making the `start`, `read` and `change` calls for each key. Reads precede changes, so that a process
+   * started by a read is sampled in its initial state.
+   */
   async fill(): Promise<void> {
     const { names } = stateOf(this.timeline);
     this.round = 1;
@@ -126,7 +129,7 @@ export class Traffic {
     }
   }
 
-  /** Makes each removal, on one node after another. Returns whether there was any. */
+  /** Makes each `remove` call once, rotating through the nodes. Returns whether the drill has any. */
   async remove(): Promise<boolean> {
     const [removals, up] = [this.#caller.withRole('remove'), this.#up];
     if (removals.length > 0) this.cluster.record({ type: 'step', text: removalStep });

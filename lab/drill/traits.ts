@@ -13,7 +13,7 @@ export interface ProjectTraits {
   readonly bootGapMs: number;
   /** An external store that all clusters would share, such as `redix`. Undefined if there is none. */
   readonly shared: string | undefined;
-  /** Whether the names of the members are in the code or the configuration. */
+  /** Whether the node names appear to be fixed by the user, the code or the configuration. */
   readonly hasFixedNames: boolean;
   readonly hasDatabase: boolean;
   /** The `net_ticktime` that the files of a release set. */

@@ -26,7 +26,7 @@ export class Watch {
     private readonly intervalMs: number,
   ) {}
 
-  /** Rejects when the cluster stops. */
+  /** The polling loop. Rejects when the cluster stops. */
   async run(): Promise<never> {
     for (;;) {
       const waiting = this.#waiting;

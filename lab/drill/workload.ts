@@ -1,4 +1,6 @@
-/** Calls `write` on every node that is up, one write after the other on each, with a counter that never repeats. */
+/**
+ * Calls `write` repeatedly on every node that is up, with one periodic write in flight per node. Each write gets a unique counter value.
+ */
 
 import { type Label, noReplyAnswer } from '../history/drill';
 import { type WriteOutcome, write } from './agent';
@@ -23,7 +25,7 @@ export class Workload {
     private readonly intervalMs: number,
   ) {}
 
-  /** Rejects when the cluster stops. */
+  /** The write loop. Rejects when the cluster stops. */
   async run(): Promise<never> {
     for (;;) {
       for (const member of this.#isPaused ? [] : this.cluster.members) {
@@ -41,7 +43,7 @@ export class Workload {
     this.#isPaused = false;
   }
 
-  /** Returns when the outcome of every write is recorded. */
+  /** Pauses the write loop, and waits for its writes in flight. */
   async pause(): Promise<void> {
     this.#isPaused = true;
     await this.answered();

@@ -55,7 +55,7 @@ export interface Holder {
 export interface View {
   readonly kind: 'pg' | 'horde' | 'tracker' | 'mnesia' | 'ra';
   readonly name: string;
-  /** Sorted. */
+  /** The members, in sorted order. */
   readonly members: readonly string[];
 }
 
@@ -87,7 +87,7 @@ export type Observation =
 
 /** A snapshot of one node's view of the cluster. */
 export interface Look {
-  /** The nodes that it is connected to. */
+  /** The nodes that this node is connected to. */
   readonly peers: readonly Label[];
   /** The registered names and roles. A holder may be dead: it is alive if its own node lists it in `processes`. */
   readonly names: readonly Holder[];
@@ -196,7 +196,7 @@ export type DrillEvent = { readonly at: number } & (
   | { readonly type: 'report'; readonly node: Label; readonly report: Report }
   /** The fence blocked an access, such as `run git`. `blocksCalls` means that it may have come from a user-written call. */
   | { readonly type: 'fence'; readonly node: Label; readonly target: string; readonly blocksCalls: boolean }
-  /** `setup` has returned. `expected` is what `observe` returned once the nodes agreed; it comes later. */
+  /** The `setup` event marks the end of the setup. The later `expected` event holds the result of `observe` once the nodes agreed. */
   | { readonly type: 'setup'; readonly node: Label }
   | { readonly type: 'expected'; readonly observed: Observation }
   /**
@@ -216,7 +216,7 @@ export type DrillEvent = { readonly at: number } & (
   | { readonly type: 'calls'; readonly since: number; readonly node: Label; readonly outcomes: readonly CallOutcome[] }
   /** In a settled cluster, the nodes gave different answers to this read. */
   | { readonly type: 'disagreement'; readonly call: number }
-  /** After a `change` on the node `from`, the answer to the read `call` is new on the nodes `seen`, and not on those `unseen`. */
+  /** After the call `change` on node `from`, the result of the read `call` changed on the `seen` nodes, but not on the `unseen` ones. */
   | {
       readonly type: 'spread';
       readonly change: number;
@@ -249,9 +249,12 @@ export interface Invariant {
   readonly kind: 'at-most-one' | 'always' | 'eventually' | 'unique-name';
   readonly name: string;
   readonly place?: Place;
-  /** The user's function that it calls. */
+  /** The user's function that the expression calls. */
   readonly target?: Place;
-  /** Whether it has no `target` but reaches the user's code through a helper or a name, as in `GenServer.call(Shop.Stock, :count)`. */
+  /**
+   * Whether the expression has no `target` but reaches the user's code through a helper or a name, as in `GenServer.call(Shop.Stock,
+   * :count)`.
+   */
   readonly own?: boolean;
 }
 
@@ -310,7 +313,7 @@ export interface DrillHistory {
 /** The file that `--history` writes and `--render` reads. Places are relative to the root of the Mix project. */
 export interface HistoryFile {
   readonly format: 'netsplit-drill-history';
-  /** 2 if it has traffic, or the scenario `deploy` or `database-cut`; 3 if it has a `remove` call; 4 if it has `steps`. */
+  /** The format version. 2 added calls and the scenarios `deploy` and `database-cut`, 3 added `remove` calls, and 4 added `steps`. */
   readonly version: 1 | 2 | 3 | 4;
   readonly drills: readonly DrillHistory[];
 }
@@ -321,7 +324,7 @@ export const consoleLabel: Label = 'console';
 /** The `answer` of a write whose node ended, or did not reply to the drill. */
 export const noReplyAnswer = 'its node did not answer';
 
-/** The `step` after which processes lose their state on purpose. */
+/** The text of the `step` event that precedes the `remove` calls. State lost after it is lost on purpose. */
 export const removalStep = 'the removals are called, each for a key of its own';
 
 export type EventOf<Type extends DrillEvent['type']> = Extract<DrillEvent, { type: Type }>;

@@ -50,9 +50,9 @@ export type Store =
   | 'time'
   | 'none';
 
-/** One operation on shared state, and what its process did until its next one. */
+/** One operation on shared state, plus the code that the process ran before its next such operation. */
 export interface Step {
-  /** Names the process, the same in every run: `a` and `b` for the calls themselves. */
+  /** A name for the process that is stable across runs. The two calls' own processes are `a` and `b`. */
   readonly actor: string;
   /** The processes that could have run instead. */
   readonly alternatives: readonly string[];
@@ -78,7 +78,7 @@ export interface Step {
   readonly unlocks?: true;
   /** Innermost first. */
   readonly stack: readonly Frame[];
-  /** If the step loads an argument of the call: where the called function first uses each field of it, in order. */
+  /** If the step loads an argument of the call: the called function's first use of each of the argument's fields, in order. */
   readonly uses?: readonly ArgumentUse[];
   /** If the step loads an argument: its index. */
   readonly argument?: number;
@@ -102,7 +102,7 @@ export type NodeCount = 1 | 2;
 /** A session advisory lock that a connection still holds although it is back in its pool. */
 export interface LeakedLock {
   readonly side: Side;
-  /** Where the call took it. */
+  /** The stack at which the call acquired the lock. */
   readonly stack: readonly Frame[];
 }
 
@@ -112,7 +112,7 @@ export interface Run {
   /** The order of the calls in a serial run: `ab`, `ba`, one alone, or none. Absent for an interleaving. */
   readonly order?: '' | 'a' | 'b' | 'ab' | 'ba';
   readonly steps: readonly Step[];
-  /** Call `a` was killed after this many steps, and `b` is its retry. */
+  /** Set if call `a` was killed, after this many steps. Call `b` is then its retry. */
   readonly diedAfter?: number;
   /** For a serial run, marks the calls that are a worker's `perform/1`, and whether the job has another attempt left. */
   readonly jobs?: Readonly<Partial<Record<Side, 'retried' | 'last'>>>;
@@ -132,7 +132,7 @@ export interface History {
   /** Milliseconds since the epoch, to recognise timestamps. */
   readonly startedAt: number;
   readonly nodeNames: readonly string[];
-  /** The primary key of each table where it is one column. */
+  /** The primary key column of each table that has a single-column key. */
   readonly keys: Readonly<Record<string, string>>;
   /** Tables and `table.column`s that are not compared. */
   readonly ignore: readonly string[];

@@ -1,7 +1,7 @@
 /** The timeline events of a drill's `steps` script. */
 import type { Place } from './place';
 
-/** The VM that runs the script. It is no member of the cluster. */
+/** The label of the VM that runs the script, which is not a member of the cluster. */
 export const scriptLabel = 'script';
 
 /** An `on` step that began at `since`. Inside `wait_until`, it is recorded only when its result changes. */
@@ -15,7 +15,7 @@ export interface ScriptCall {
   readonly outcome: 'returned' | 'raised' | 'unanswered';
   /** The value, the error, or why there is neither. */
   readonly answer: string;
-  /** Where it raised in the user's code. */
+  /** Where the expression raised in the user's code. */
   readonly origin?: Place;
 }
 

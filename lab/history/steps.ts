@@ -15,7 +15,7 @@ export interface Store {
   readonly name: string;
   readonly kind: StoreKind;
   readonly declared?: Place | null;
-  /** Where the configuration of one environment chooses its backend. */
+  /** Where an environment's configuration selects the store's backend. */
   readonly configured?: Place | null;
 }
 
@@ -34,7 +34,7 @@ export interface StoreAccess {
   readonly measures?: boolean;
 }
 
-/** A `look` is the test's own access to a store, or a call of a function that only tests call. */
+/** Here `look` is not a poll: it is the test's direct access to a store, or a call of a function that only tests call. */
 export type StepKind = 'request' | 'mount' | 'event' | 'job' | 'call' | 'look';
 
 export interface Step {
@@ -70,7 +70,7 @@ export interface Placement {
   readonly everywhere: readonly number[];
   /** The stores that the lab shares between the nodes, or keeps over the restart. */
   readonly shared: readonly string[];
-  /** The time to replicate, between a write and the next step on the other node. */
+  /** The pause that allows for replication between a write and the next step on the other node. */
   readonly pauseMs: number;
 }
 

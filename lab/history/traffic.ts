@@ -7,9 +7,9 @@ export interface CallOutline {
   readonly role: 'start' | 'change' | 'read' | 'remove';
   /** Elixir source, which may use `key`, `i` and `started`. */
   readonly text: string;
-  /** In a deploy, only nodes of this version make it. */
+  /** If set, only nodes of this version make the call. */
   readonly only?: Version;
-  /** The user's function that it calls. */
+  /** The user's function that the expression calls. */
   readonly target?: Place;
   /** Whether the call has no `target` but reaches the user's code indirectly. */
   readonly own?: boolean;
@@ -19,7 +19,7 @@ export interface CallOutcome {
   /** An index into the drill's `calls`. */
   readonly call: number;
   readonly key: number;
-  /** Set if it raised or exited, here or on another node, or gave `no answer`. */
+  /** Set if the call raised or exited, locally or on another node, or timed out (`no answer`). */
   readonly error?: string;
   readonly place?: Place;
   /** Whether a read returned `true`, the name of its own node, or a role such as `:leader`. */

@@ -1,4 +1,4 @@
-/** `netsplit drill --from-tests`: serves the steps of the project's tests from two nodes. Start here. */
+/** The entry point of `netsplit drill --from-tests`, which runs the steps of the project's tests on two nodes. */
 import path from 'node:path';
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';

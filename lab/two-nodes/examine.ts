@@ -14,8 +14,8 @@ export interface Cause extends Crossing {
 
 export type Outcome =
   /**
-   * `crossed` lists stores written and read apart without a symptom. At `unnoticed` crossings the read missed the write, yet the test
-   * passed.
+   * `crossed` lists the stores whose write and read were separated, by node or restart, without a symptom. `unnoticed` lists the pairs
+   * where the read missed the write, yet the test passed.
    */
   | { readonly causes: readonly Cause[]; readonly crossed: readonly string[]; readonly unnoticed?: readonly Crossing[] }
   | { readonly inconclusive: string };
@@ -24,7 +24,10 @@ export const replicationMs = 1200;
 
 class InconclusiveError extends Error {}
 
-/** `isKnown` returns whether a crossing already has a finding, and `isDoubted` whether its store has failed or is inconclusive. */
+/**
+ * Runs the trials for one placement. `isKnown` returns whether a crossing already has a finding, and `isDoubted` whether its store has
+ * failed or is inconclusive.
+ */
 export async function examine(
   run: (placement: Placement) => Promise<Trial>,
   placement: Placement,

@@ -26,7 +26,7 @@ export interface TestDrillOptions extends LabOptions {
 export interface ShownStep {
   /** Absent for the restart of both nodes. */
   readonly node?: Server;
-  /** `POST /sessions reads the ETS table :codes, and answers 401` */
+  /** The step's description, e.g. `POST /sessions reads the ETS table :codes, and answers 401`. */
   readonly text: string;
   readonly place?: Place;
   readonly role?: 'write' | 'read';
@@ -47,7 +47,7 @@ export interface StoreFailure {
   readonly steps: readonly ShownStep[];
   /** A sentence each: the failed assertion or the two answers, and the experiment that confirmed the cause. */
   readonly details: readonly string[];
-  /** Set if `editsFor` was given. `by` is an index into `failures`. */
+  /** The result of trying edits. Set if `editsFor` was given and the trials were not stopped early. */
   readonly fix?: Fix;
 }
 

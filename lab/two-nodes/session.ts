@@ -27,7 +27,7 @@ const finish = request<NoArgument, null>('Netsplit.Steps', 'finish');
 const suiteReady = event<null>('suite_ready');
 const testRan = event<TestRun>('test_ran');
 
-/** Far more than ExUnit's own timeout of a test, which a project may have turned off. */
+/** A safety net, since a project may disable ExUnit's per-test timeout. Far longer than that timeout's default. */
 const trialTimeoutMs = 300_000;
 
 export interface SessionPlan {

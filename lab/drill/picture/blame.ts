@@ -4,16 +4,22 @@ import type { Label } from '../../history/drill';
 import type { DetectedProblem } from '../../oracles/drill/index';
 import { isAlarming } from './spans';
 
-/** Tolerance for comparing times, since the oracles and the picture may see a change one look apart. */
+/** Tolerance for comparing times, since the oracles and the picture may detect the same change in consecutive looks. */
 export const lookToleranceMs = 500;
 
-/** Whether `span` shows the problem at the time it was detected. The span's track must match the problem; `node` is the span's lane. */
+/**
+ * Whether `span` shows the problem at the time it was detected. Pass only spans of a track that depicts the problem. `node` is the span's
+ * lane.
+ */
 export function spanShowsProblem(span: Span, { problem, at }: DetectedProblem, node?: Label): boolean {
   const isWrong = isAlarming(span) || (span.kind === 'sees' && node !== undefined && problem.nodes.includes(node));
   return isWrong && span.from <= at && at - lookToleranceMs <= span.to;
 }
 
-/** Sets `isBlamed` on spans, starting with the unbroken bad stretch that an oracle reported. Earlier bad spans may be by design. */
+/**
+ * Sets `isBlamed` on the spans that show a reported problem, on adjoining earlier spans of the same kind, and on later alarming spans of
+ * that kind. Other earlier spans are not blamed, since they may be by design.
+ */
 export function withBlame(spans: readonly Span[], sightings: readonly DetectedProblem[], node?: Label): readonly Span[] {
   const shows = (span: Span) => sightings.some((sighting) => spanShowsProblem(span, sighting, node));
   const kinds = new Set(spans.filter(shows).map(({ kind }) => kind));

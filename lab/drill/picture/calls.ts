@@ -4,7 +4,7 @@ import type { DrillEvent } from '../../history/drill';
 import type { CallOutcome, CallOutline } from '../../history/traffic';
 import { type Change, hasEnded, maxDetailLength, recordChange, type SpanValue } from './spans';
 
-/** Takes one node's events. A read is recorded only when its outcome changes, so its error is shown until its next outcome. */
+/** Builds the row from one node's events. Unchanged reads are not recorded again, so a read's error is shown until its next outcome. */
 export function callChanges(events: readonly DrillEvent[], calls: readonly CallOutline[] = []): readonly Change[] {
   const changes: Change[] = [];
   let failing: readonly CallOutcome[] = [];

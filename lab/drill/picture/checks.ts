@@ -1,4 +1,7 @@
-/** Builds the tracks for cluster-wide checks: membership views, the observed value, `always` invariants and hanging calls. */
+/**
+ * Builds the tracks for cluster-wide checks: membership views, the observed value, `always` invariants, hanging calls, and reads that
+ * should be true on only one node.
+ */
 
 import { isOneOf } from '../../../core/text/one-of';
 import { countWithNoun, truncateLine } from '../../../core/text/words';

@@ -3,7 +3,7 @@ import { truncateLine } from '../../../core/text/words';
 import type { DrillEvent } from '../../history/drill';
 import { type Change, hasEnded, maxDetailLength, type SpanValue } from './spans';
 
-/** Takes one node's events. `ref` is the git ref of the old version. */
+/** Builds the version row from one node's events. `ref` is the git ref of the old version. */
 export function versionChanges(events: readonly DrillEvent[], ref = ''): readonly Change[] {
   const names = { old: truncateLine(ref, 24), new: 'working tree' };
   return events.flatMap((event): readonly Change[] => {

@@ -30,7 +30,7 @@ const paddingMs = 1000;
 
 const writeProblemKinds: readonly Problem['kind'][] = ['write-lost', 'write-duplicated', 'calls-fail', 'calls-keep-failing'];
 
-/** `lineAt` returns the text of a line of the project, to show under a failure's headline. */
+/** Builds the picture. `lineAt` returns the text of a source line, to show under a failure's headline. */
 export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (place: Place) => string | undefined): Picture {
   const runs = history.clusters.flatMap(runsOf);
   const runOf = ({ cluster, scenario, at }: DrillFailure): Run | undefined => {
@@ -108,7 +108,10 @@ function blamedWrites(history: DrillHistory, timeline: Timeline, { lost, duplica
   return { lost, duplicated, failing: new Set(failed.map(({ value }) => value)) };
 }
 
-/** Appends the failure itself as the last step, so that it gets a marker. If there is only one detail, it becomes that step's text. */
+/**
+ * Appends the failure as the last step so that it gets a marker, unless that step has the same time. A sole detail becomes the new step's
+ * text.
+ */
 function withLastStep({ at, message, steps, details }: DrillFailure): Pick<Failure, 'steps' | 'details'> {
   if (steps.at(-1)?.at === at) return { steps, details };
   const [only] = details.length === 1 ? details : [];

@@ -31,7 +31,7 @@ export interface SceneInput {
   readonly events: readonly DrillEvent[];
   readonly tracks: readonly Track[];
   readonly writes: readonly Write[];
-  /** The problems that the scene is to show. */
+  /** The problems to show in the scene. */
   readonly sightings: readonly DetectedProblem[];
   /** The subset of `sightings` that appear as a failure's headline. */
   readonly headlines: readonly DetectedProblem[];
@@ -43,7 +43,7 @@ export function sceneOf(material: SceneInput, window: TimeRange): Scene {
     (a, b) => a.length - b.length || a.localeCompare(b),
   );
   const ranked = rankTracks(material, window);
-  // Tracks that show a headline are exempt from the limit.
+  // Tracks that show a failure's main problem are exempt from the limit.
   const first = (some: readonly RankedTrack[], most: number) => some.filter(({ isHeadline }, index) => isHeadline || index < most);
   const summarised = first(ranked, 6);
   const drawn = first(
@@ -92,7 +92,10 @@ interface RankedTrack {
   readonly isHeadline: boolean;
 }
 
-/** Sorts tracks by relevance: related to a failure, then temporarily wrong, then merely changed. Omits checks that always held. */
+/**
+ * Sorts tracks by relevance: related to a failure, then temporarily wrong, then merely changed. Omits checks that show no failure and were
+ * never wrong for `lookToleranceMs`.
+ */
 function rankTracks({ tracks, sightings, headlines }: SceneInput, window: TimeRange): readonly RankedTrack[] {
   return tracks
     .flatMap((track) => {

@@ -1,4 +1,4 @@
-/** The calls that a script made on one node. */
+/** Builds the row that shows the results of a script's calls on one node. */
 import { seconds, truncateLine } from '../../../core/text/words';
 import type { DrillEvent } from '../../history/drill';
 import { outcomeText } from '../../oracles/drill/script';

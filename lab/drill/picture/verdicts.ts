@@ -19,7 +19,7 @@ interface Wording {
   readonly isOfCluster?: true;
 }
 
-/** A kind that is not here is labelled with its first detail. */
+/** The labels of each problem kind. A kind without an entry is labelled with the problem's first detail. */
 const wordings: Readonly<Partial<Record<Problem['kind'], Wording>>> = {
   'application-exits': { kind: 'failing', label: 'exceeds its restart limit' },
   'boot-fails': { kind: 'failing', label: 'fails to start' },
@@ -122,7 +122,7 @@ function oneOffProblemRanges(sightings: readonly DetectedProblem[], { events }: 
     const cause = isNodeLifecycleProblem(problem)
       ? events.find((event) => event.at >= at - cascadeMs && event.at <= at && isCause(event))
       : undefined;
-    // A script ends at its failure, which stays drawn from there on.
+    // A failed assertion ends the script, so draw it to the end of the scene.
     const to = problem.kind === 'assertion-fails' ? Infinity : at;
     return { problem, from: problem.since ?? cause?.at ?? at - 1, to };
   });

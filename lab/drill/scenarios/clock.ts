@@ -3,7 +3,7 @@ import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
 import type { Scenario } from './scenario';
 
-/** Longer than most leases. */
+/** The size of the jump, chosen to exceed most lease durations. */
 const offsetMs = 90_000;
 
 async function jumpAndRestoreClock(stage: Stage, label: Label, offset: number): Promise<void> {

@@ -1,4 +1,4 @@
-/** One node loses its database, as in a failover: the server frees its locks while the node still believes that it holds them. */
+/** One node loses its database, as in a failover: the server releases the node's locks while the node still believes that it holds them. */
 import { type Scenario, silenceMs } from './scenario';
 
 export const databaseCut: Scenario = {

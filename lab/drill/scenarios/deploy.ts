@@ -1,4 +1,4 @@
-/** A rolling deploy of another version, and its rollback. The migrations run first, and stay. */
+/** A rolling deploy of another version, and its rollback. The migrations run first, and are not rolled back. */
 import type { Version } from '../../history/versions';
 import type { Stage } from '../stage';
 import { bootOneByOne } from './boot';

@@ -35,7 +35,10 @@ export const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
 
 export const scenarioNames = Object.keys(scenarios) as readonly ScenarioName[];
 
-/** Chains of about the same length, which can run side by side. Some failures show only at a kill that follows a cut. */
+/**
+ * Each chain runs in order on one cluster. The chains take about equally long, and can run concurrently. `kill` follows `cut` because some
+ * failures need that order.
+ */
 export const defaultChains: readonly (readonly ScenarioName[])[] = [
   ['boot', 'console', 'cut', 'kill'],
   ['boot-together', 'freeze', 'replace'],

@@ -4,7 +4,7 @@ import type { Stage } from '../stage';
 import type { ProjectTraits } from '../traits';
 
 export interface Scenario {
-  /** How long it usually takes, for the estimate of the remaining time. */
+  /** The scenario's typical duration, used to estimate the remaining time. */
   readonly seconds: number;
   /** Boots a new cluster from loaded nodes. If absent, the scenario reuses the previous cluster as long as that is undamaged. */
   form?(stage: Stage, labels: readonly Label[]): Promise<void>;

@@ -35,7 +35,7 @@ export class Faults {
   /** Gives the invariants time to see the state that the script has left. */
   async finish(): Promise<void> {
     await this.#queue;
-    // The election after a last `kill` may yet have two winners.
+    // Wait for the election that follows a final `kill`, since it may produce two leaders.
     if (hasMajority(this.stage.history, stateOf(this.stage.timeline))) await this.stage.untilRolesAreHeld();
     await this.#watchInvariants();
   }
@@ -110,7 +110,7 @@ export class Faults {
     this.#forgetFreeze(label);
   }
 
-  /** All nodes start before any is awaited, since a boot may wait for a quorum. */
+  /** Restarts the nodes. All are started before waiting for the boots to finish, since a boot may wait for a quorum. */
   async #restart(labels: readonly Label[]): Promise<void> {
     const { cluster, traits } = this.stage;
     const alive = labels.filter((label) => isAlive(cluster.member(label)));

@@ -10,7 +10,7 @@ import { StepError } from './nodes';
 
 type Sides = readonly (readonly Label[])[];
 
-/** Connections are made and lost within seconds, even on a busy machine. */
+/** Generous: nodes connect and disconnect within seconds, even on a busy machine. */
 const connectionTimeoutMs = 30_000;
 
 export class Network {

@@ -21,7 +21,7 @@ import {
   type ScriptOutcome,
 } from './protocol';
 
-/** The default timeout of `wait_until`, unless the time to settle is longer. It leaves time for a takeover after a freeze. */
+/** The default timeout of `wait_until`, unless the settle time is longer. Long enough for a takeover after a freeze. */
 const waitMs = 20_000;
 /** Keeps the history of a tight loop small. */
 const maxRecordedCalls = 5000;
@@ -146,7 +146,7 @@ export class Session {
       if (this.#calls === maxRecordedCalls) this.stage.step(`calls after the first ${maxRecordedCalls} are not listed`);
     }
     if (result === null && member.state !== 'up') return down();
-    // The next call could repair an `always` before any periodic look has seen it broken.
+    // Poll now: the next call could restore a violated `always` invariant before a periodic look sees the violation.
     if (!isPoll && history.drill.invariants.some(({ kind }) => kind === 'always'))
       await Promise.race([watch.now(), cluster.sleep(maxLookWaitMs)]);
     return { result, failure: `\`${text}\` on node ${node} ${outcomeText(call)}` };

@@ -13,7 +13,10 @@ const maxCallRows = 100;
 const isRepeat = (one: Call, other: Call): boolean =>
   one.text === other.text && one.place.line === other.place.line && outcomeText(one) === outcomeText(other);
 
-/** Consecutive calls with the same answer share a row, so that a loop does not crowd out the faults. */
+/**
+ * Returns the timeline rows. Three or more consecutive identical calls with the same result share a row, so that a loop does not crowd out
+ * the faults.
+ */
 export function rowsOf(events: readonly DrillEvent[]): readonly DrillStep[] {
   const entries: (DrillStep | RepeatedCalls)[] = [];
   for (const event of events) {

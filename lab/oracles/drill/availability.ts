@@ -18,7 +18,7 @@ import type { Problem } from './problem';
 import { applyEvent, emptyState, incrementalFold, upNodes } from './state';
 import { errorKey, isRaised, nodesText } from './text';
 
-/** Calls that begin this long after the first one failed must succeed again. */
+/** The outage that is tolerated as a handover, measured between the starts of the first and the last failed write. */
 const handoverMs = 2000;
 /** An outage is over when no call has failed for this long. */
 const gapMs = 1500;
@@ -169,7 +169,7 @@ export function writesBeforeOutages(history: DrillHistory): number {
   return Math.max(0, ...counts);
 }
 
-/** How many calls had to succeed, and the errors among them that did not count because they also occur without a fault. */
+/** Returns how many writes had to succeed, and their errors that were ignored because they also occur without a fault. */
 export function availabilityOf(history: DrillHistory): { readonly calls: number; readonly usual: readonly string[] } {
   const usual = baselineErrors(history);
   const writes = history.clusters.flatMap((timeline) => availabilityStateOf(timeline).due.map(({ write }) => write));
@@ -201,7 +201,7 @@ export function outageProblem(history: DrillHistory, timeline: Timeline, { perio
     writes: failed.map(({ value }) => value),
     since,
     until,
-    // A refusal may be the application's own decision.
+    // An error that the application returns may be intended.
     doubtful: !failed.some(isUnhandledFailure),
     details: [
       `${failed.length} of ${countWithNoun(made, 'call')} failed within ${seconds(until - since)}, from ${seconds(since)} on.`,

@@ -27,11 +27,11 @@ export interface Baseline {
   readonly viewsOnEachNode: ReadonlySet<string>;
   readonly controlCrashes: readonly Crash[];
   readonly controlExits: readonly ChildExit[];
-  /** Where processes of the control run wait in a call, by `waitKey`. */
+  /** The locations at which processes of the control run were blocked in a call, by `waitKey`. */
   readonly controlWaits: ReadonlySet<string>;
   /** The `always` invariants that are false on one node alone. */
   readonly controlBroken: ReadonlySet<string>;
-  /** Whether what `observe` returns changes without a fault. */
+  /** Whether the result of `observe` changes without a fault. */
   readonly observationDrifts: boolean;
 }
 

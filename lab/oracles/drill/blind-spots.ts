@@ -12,7 +12,7 @@ export interface BlindSpot {
 }
 
 export function blindSpotsOf({ drill }: DrillHistory, partition: Partition): readonly BlindSpot[] {
-  // Full sampling is guaranteed only if the sides noticed the cut one after the other. A script may leave any other cut immediately.
+  // Expect full sampling only if the sides noticed the cut one after the other. A script may end any other cut immediately.
   const isStaggered = partition.unaware.length > 0 && partition.lastNoticedAt !== Infinity;
   if (!isStaggered && partition.scenario !== 'steps') return [];
   const find = isStaggered ? blindSpotOf : unansweredIn;
@@ -20,8 +20,8 @@ export function blindSpotsOf({ drill }: DrillHistory, partition: Partition): rea
 }
 
 /**
- * Reports nodes that never evaluated the invariant in time. Calls to silent peers block by design, so this is inconclusive only after all
- * nodes noticed the cut.
+ * Reports nodes that never evaluated the invariant in time. Calls to silent peers block by design, so this is inconclusive only if at least
+ * two looks began after all nodes had noticed the cut.
  */
 function unansweredIn({ name }: Invariant, { snapshots, up, lastNoticedAt }: Partition): BlindSpot | undefined {
   const unread = up.filter((label) => snapshots.every(({ looks }) => isUnanswered(looks.get(label), name)));

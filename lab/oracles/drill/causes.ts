@@ -54,7 +54,7 @@ const rule = ({ problem: { kind } }: DetectedProblem) => (kind === 'unknown' ? '
 const samePlace = ({ problem: one }: DetectedProblem, { problem: other }: DetectedProblem) =>
   one.place?.path === other.place?.path && one.place?.line === other.place?.line;
 
-/** The causes among the sightings of one scenario on one cluster. */
+/** Groups by cause the problems detected in one scenario on one cluster. */
 export function causesOf(sightings: readonly DetectedProblem[]): readonly Cause[] {
   const causes: { sightings: [DetectedProblem, ...DetectedProblem[]]; consequences: DetectedProblem[] }[] = [];
   const sorted = sightings
@@ -81,7 +81,8 @@ function explains(cause: DetectedProblem, effect: DetectedProblem): boolean {
   const sameProcess = (module !== undefined && module === problem.module) || (problem.place !== undefined && samePlace(cause, effect));
   // A state reset belongs to one known process, whereas `observe` may read the state of any.
   const isState = problem.kind === 'state-reset' ? sameProcess : problem.kind.startsWith('state-') || problem.kind === 'dead-node';
-  // Always report data loss and broken invariants separately: the user asked for these checks.
+  // Never treat lost or duplicated writes, violated safety invariants or failed assertions as consequences: the user asked for these
+  // checks.
   if (isOneOf(problem.kind, 'write-lost', 'write-duplicated', 'overlap', 'always-false', 'assertion-fails')) return false;
   if (problem.kind === 'no-longer-works') return kind === problem.kind || kindsThatBreakCalls.includes(kind);
   if (problem.kind.startsWith('calls-')) return kindsThatBreakCalls.includes(kind);

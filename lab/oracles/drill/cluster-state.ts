@@ -3,7 +3,7 @@ import type { EventOf, Holder, Label, Look, NodeState, Observation, Pid, Process
 import type { CallOutcome, ProcessState } from '../../history/traffic';
 import type { Version } from '../../history/versions';
 
-/** The state of a holder, from the look at `at` on. */
+/** The state of a name's holder, as first seen at time `at`. */
 export interface Sample {
   readonly at: number;
   readonly pid: Pid;
@@ -23,7 +23,10 @@ export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
   readonly samples: Sample[];
   /** When each holder in `last` was first seen holding the name. */
   heldSince: ReadonlyMap<Pid, number>;
-  /** Whether a holder has kept the name for about a second. Shorter-lived names, such as an upload's, are never reported as lost. */
+  /**
+   * Whether a holder has kept the name for about a second. A shorter-lived name, such as an upload's, is not reported as lost unless it is
+   * a role or is permanent on the control node.
+   */
   isLasting: boolean;
   /** Whether, before any fault, a holder released the name and stayed alive or finished normally, as with a lock or a job. */
   releasedWithoutFault: boolean;
@@ -34,7 +37,10 @@ export interface CallRecord extends Pick<CallOutcome, 'call' | 'key'> {
   readonly firstOn: Label;
   /** The running nodes on which the call last returned true. */
   readonly trueOn: Set<Label>;
-  /** The only node on which it was true after the setup, unless that has since changed without a fault. */
+  /**
+   * The only node on which the read was true after the setup. Undefined if there was no such node, or a result later changed without a
+   * fault.
+   */
   onlyOn: Label | undefined;
 }
 
@@ -53,13 +59,13 @@ export interface ClusterState {
   readonly earlierLooks: Map<Label, Look>;
   /** The current looks: only from application nodes that answered the latest poll and are still up. */
   readonly looks: Map<Label, Look>;
-  /** When the last look was asked for. */
+  /** When the latest poll began. */
   lookedSince: number;
-  /** The last fault, or its end. */
+  /** The latest event that injected or ended a fault. */
   fault: EventOf<'node' | 'links' | 'clock' | 'database' | 'migrated'> | undefined;
   /** The times at which the drill stopped waiting for the cluster to settle. */
   readonly judgedAt: number[];
-  /** The time of the latest fault that was the first after a `judged` event. */
+  /** When the latest sequence of faults began. A `judged` event ends a sequence. */
   unsettledAt: number;
   /** For each node that is up, the calls that failed when it last made them. */
   readonly failedCalls: Map<Label, readonly CallOutcome[]>;
@@ -76,6 +82,6 @@ export interface ClusterState {
   readonly exits: Map<Pid, { readonly reason: string; readonly withNode: boolean; readonly forced: boolean }>;
   /** For each node, what `observe` returned when the cluster was last judged with that node up. */
   readonly observedWith: Map<Label, Observation | undefined>;
-  /** When a supervisor last gave up on each node. */
+  /** For each node, when a supervisor last exceeded its restart limit. */
   readonly gaveUpAt: Map<Label, number>;
 }

@@ -7,7 +7,7 @@ import { nodeOf } from './state';
 import { nodesText } from './text';
 
 /**
- * Adds an explanation and advice to `overlap` if late detection of the cut caused it. `key` is the name's key; `at` is when it was
+ * Adds an explanation and advice to `overlap` if late detection of the cut caused it. `key` is the `nameKey`; `at` is when the overlap was
  * confirmed.
  */
 export function withDetectionWindow(overlap: Problem, key: string, at: number, partitions: readonly Partition[]): Problem {

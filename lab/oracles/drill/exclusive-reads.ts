@@ -23,7 +23,10 @@ export function exclusiveReadRecords(
   return takesKey(calls[call].text) && (own.every(followsStart) || isElsewhere) ? [] : own;
 }
 
-/** Yields the exclusive reads that were true on several nodes when a partition ended. Not a failure, since an AP design allows it. */
+/**
+ * Yields the keyless exclusive reads that were true on several nodes when a partition ended, unless the drill has an `at_most_one`
+ * invariant. Not a failure, since an AP design allows it.
+ */
 export function* splitBrainReads(history: DrillHistory): Iterable<{ readonly text: string; readonly nodes: readonly Label[] }> {
   const { calls, invariants } = history.drill;
   if (!calls || invariants.some(({ kind }) => kind === 'at-most-one')) return;

@@ -129,9 +129,9 @@ interface Examiner {
   readonly claims: Claims;
   readonly lost: Set<number>;
   readonly duplicated: Set<number>;
-  /** The stopped nodes that will restart with their files. */
+  /** The stopped or killed nodes that keep their files for a restart. */
   readonly down: Set<Label>;
-  /** The writes that no running node has while others are down, and the key of their sighting. */
+  /** The writes that no running node has while others are down, and that problem's key in `sightings`. */
   absent: { readonly key: string; readonly values: readonly number[] } | undefined;
   /** The values that were read back since the last fault. */
   found: readonly number[];
@@ -287,7 +287,7 @@ function examineWrites(examiner: Examiner, step: ReplayStep, lasting: readonly P
   if (has('write-duplicated')) for (const value of valuesIn(check.duplicated)) duplicated.add(value);
 }
 
-/** Withdraws or confirms a write loss that was sighted while nodes were down, now that they have restarted. */
+/** Withdraws or confirms a write loss that was detected while nodes were down, now that they have restarted. */
 function recheckAbsentWrites(examiner: Examiner, { at, sight, note }: ReplayStep, lasting: readonly Problem[]): void {
   const { absent, sightings, found, lost } = examiner;
   const earlier = absent && sightings.get(absent.key);

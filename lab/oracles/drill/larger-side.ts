@@ -1,6 +1,6 @@
 /**
- * Determines whether the majority side stayed available during a partition. Doing nothing also satisfies safety invariants, so a pass must
- * mention it.
+ * Determines whether the majority side stayed available during a partition. An unavailable cluster also satisfies safety invariants, so a
+ * passing result must mention unavailability.
  */
 import { joinWithAnd } from '../../../core/text/words';
 import type { DrillHistory, Label, ScenarioName } from '../../history/drill';
@@ -12,7 +12,7 @@ import { nodeOf } from './state';
 export interface LargerSide {
   readonly scenario: ScenarioName;
   readonly nodes: readonly Label[];
-  /** For each `at_most_one` and `unique_name`, whether one of the nodes held it towards the end. */
+  /** For each `at_most_one` role and `unique_name`, whether a node of this side held it near the end of the partition. */
   readonly roles: readonly { readonly name: string; readonly held: boolean | undefined }[];
   readonly acceptedWrites: boolean | undefined;
 }

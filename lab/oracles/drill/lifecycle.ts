@@ -15,7 +15,7 @@ const problemKindByState: Readonly<Partial<Record<NodeState, ProblemKind>>> = {
 
 export const isBroken = (state: NodeState): boolean => state in problemKindByState;
 
-/** `before` has the events of the timeline up to this one. */
+/** Returns the problem for a failed boot, an exit or a hung stop. `before` holds the events that precede `event`. */
 export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[], baseline: Baseline): Problem | undefined {
   if (event.type !== 'node' || event.node === consoleLabel) return undefined;
   const kind = problemKindByState[event.state];
@@ -88,7 +88,7 @@ export function isAbsentFromControl(
   return ![...controlCrashes, ...controlExits].some((other) => other.module === module && other.place?.line === place?.line);
 }
 
-/** OTP reports a supervisor that has neither a name nor a module as `Supervisor.Default`. */
+/** Describes a supervisor that exceeded its restart limit. OTP calls one with neither a name nor a module `Supervisor.Default`. */
 export function gaveUpText({ supervisor, child, module }: Extract<Report, { kind: 'supervisor-gave-up' }>): string {
   return `${supervisor === 'Supervisor.Default' ? 'an unnamed supervisor' : supervisor} shuts down after too many restarts of ${child ?? module}`;
 }

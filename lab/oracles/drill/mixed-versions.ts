@@ -25,7 +25,7 @@ export interface SuspectedClash extends DetectedProblem {
 export interface MixedVersionVerdict {
   readonly clashes: readonly SuspectedClash[];
   readonly notes: readonly string[];
-  /** Why nothing can be concluded, if there is no clash. */
+  /** Why the deploy is inconclusive. Relevant only if there is no clash. */
   readonly doubt: string | undefined;
 }
 
@@ -77,7 +77,7 @@ function raisedIn({ drill }: DrillHistory, event: DrillEvent, state: ClusterStat
   });
 }
 
-/** Identifies a change by its function alone, since its arguments may differ between versions. */
+/** Identifies a change/read pair. Uses only the change's function name, since its arguments may differ between versions. */
 const spreadKey = ({ calls }: DrillOutline, { change, call }: EventOf<'spread'>): string =>
   `${calledFunctionName(calls?.[change]?.text ?? '')} ${call}`;
 
@@ -113,7 +113,9 @@ function unpropagatedChanges({ drill }: DrillHistory, timeline: Timeline): reado
   });
 }
 
-/** Treats a reset like a missing holder, since timing decides which of the two a lost process shows as. */
+/**
+ * Returns a key for comparing problems across runs. A state reset counts as a missing holder, since a lost process may appear as either.
+ */
 function signatureOf({ kind, module, subject }: Problem): string {
   return `${kind === 'unknown' ? kind : ruleOf[kind === 'state-reset' ? 'no-holder' : kind]} ${module ?? errorKey(subject)}`;
 }

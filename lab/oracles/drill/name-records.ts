@@ -49,7 +49,7 @@ function newRecord({ registry, name }: Holder, at: number): NameRecord {
   return { registry, name, firstSeenAt: at, lastSeenAt: at, ...unheld, isLasting: false, releasedWithoutFault: false };
 }
 
-/** A supervisor that gives up shuts its children down at once; the reports of both arrive within this time. */
+/** An exit within this time after a supervisor on its node exceeded its restart limit is treated as forced. */
 const shutdownMs = 5000;
 
 export function noteExit(state: ClusterState, node: Label, pid: Pid, reason: string): void {

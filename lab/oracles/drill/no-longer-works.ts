@@ -1,5 +1,6 @@
 /**
- * Checks that calls which worked before the first fault work again after recovery. Raises and exits fail; a hanging call is inconclusive.
+ * Checks that calls which worked before the first fault work again after recovery. A call that raises or exits is a failure; one that hangs
+ * is inconclusive.
  */
 import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/drill';
 import type { CallOutcome, CallOutline } from '../../history/traffic';

@@ -1,4 +1,4 @@
-/** Checks that `observe` returns the same value on every node, and still the value from after the setup. */
+/** Checks that `observe` returns the same value on every node and, where `mustSurvive` applies, the same value as after the setup. */
 import { countWithNoun } from '../../../core/text/words';
 import type { Elements, Label, Observation, ObservedValue } from '../../history/drill';
 import type { Place } from '../../history/place';
@@ -22,9 +22,9 @@ export function targetOf(
 }
 
 /**
- * Guesses the source location of the process that holds the observed state, among named processes that moved or restarted. Prefers one that
- * `observe` names, or that is in the file it calls. Otherwise accepts the only moved one, though if `observe` calls a user function, only
- * when the nodes agree, as they would when all ask one process.
+ * Guesses the source location of the process that holds the observed state, among named processes that moved or restarted. Prefers a
+ * process that `observe` names, or that is defined in the file it calls. Otherwise uses the sole candidate, unless `observe` calls a user
+ * function and the nodes disagree, which suggests that they do not all query one process.
  */
 function movedProcess({ history: { drill }, state }: OracleContext, nodesAgree: boolean): Place | undefined {
   const { observe, setup } = drill.expressions;
@@ -41,7 +41,8 @@ function movedProcess({ history: { drill }, state }: OracleContext, nodesAgree: 
 }
 
 /**
- * Whether the observed value must survive faults unchanged. Not without a setup or if it names a node, since a takeover may then change it.
+ * Whether the observed value must survive faults unchanged. False if the drill has no setup, if the value changes without faults, or if it
+ * contains a node name, which a takeover may change.
  */
 export function mustSurvive(
   { history, baseline }: Pick<OracleContext, 'history' | 'baseline'>,

@@ -1,4 +1,4 @@
-/** Decides which watched names and views belong to the user's code. Those of dependencies prove nothing about it. */
+/** Decides which watched names and views belong to the user's code, since those of dependencies do not count as coverage. */
 import type { DrillHistory, Invariant, Look, Process, View } from '../../history/drill';
 import type { Baseline } from './baseline';
 import type { NameRecord } from './cluster-state';

@@ -20,7 +20,7 @@ export interface Partition {
   readonly up: readonly Label[];
   readonly since: number;
   until: number;
-  /** Absent in the history of an earlier release. */
+  /** The application's `net_ticktime`. Undefined in histories from older releases. */
   readonly tickMs: number | undefined;
   /** When the first side noticed, and when the last one did. */
   firstNoticedAt: number;

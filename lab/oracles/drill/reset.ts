@@ -27,8 +27,8 @@ const differingFields = (one: ProcessState, other: ProcessState): readonly strin
   [...new Set([...one, ...other].map(({ field }) => field))].filter((field) => digestOf(one, field) !== digestOf(other, field));
 
 /**
- * Whether the field has cycled back to its first sampled value. Not if this process started at a value that the first one never showed: the
- * looks then missed the true initial value, and the successor is merely passing through.
+ * Whether the field has returned to its first sampled value. False if the current process started at a value never sampled in the first
+ * process: polling then missed the true initial value, and the match is only an intermediate state.
  */
 function hasCycled(samples: readonly Sample[], now: Sample, field: string): boolean {
   const valueIn = (sample: Sample | undefined) => digestOf(sample?.fields, field);

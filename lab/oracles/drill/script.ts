@@ -27,7 +27,7 @@ export function checkedByScript({ clusters }: DrillHistory): readonly string[] {
   return most > 0 ? [countWithNoun(most, 'assertion')] : [];
 }
 
-/** Whether the script has made a call that may change state. Predicates and the expression of `observe` only read. */
+/** Whether the script has made a call that may change state. Functions ending in `?` and the `observe` expression are assumed read-only. */
 export function mayHaveWritten({ drill }: DrillHistory, { scriptCalls }: ClusterState): boolean {
   return [...scriptCalls].some((text) => text !== drill.expressions.observe?.text && !calledFunctionName(text).endsWith('?'));
 }

@@ -9,7 +9,7 @@ export const singletonsOracle: LookOracle = ({ baseline, state }) => {
     const pids = processes.flatMap(([pid, process]) => (process.module === module ? [pid] : [])).sort();
     const nodes = [...new Set(pids.map(nodeOf))];
     const about = { subject: module, module, place, nodes };
-    // Several on one node are that node's workers, not the result of a split.
+    // Count nodes, not processes: several processes on one node are assumed to be workers, not duplicates.
     if (nodes.length > 1)
       return [{ ...about, kind: 'runs-twice', key: `runs-twice ${pids}`, details: [`${module} runs on ${nodesText(nodes)}`] }];
     if (pids.length > 0) return [];

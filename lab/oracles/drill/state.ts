@@ -144,7 +144,7 @@ export function incrementalFold<T>(create: () => T, step: (folded: T, event: Dri
 /** Returns the state after the last event. The object is cached, and a later call mutates it if the timeline has grown. */
 export const stateOf = incrementalFold(emptyState, applyEvent);
 
-/** The nodes that run the application, sorted. */
+/** Returns the nodes in state `up`, except the console, sorted. */
 export function upNodes(state: ClusterState): readonly Label[] {
   return [...state.nodes].flatMap(([label, now]) => (now === 'up' && label !== consoleLabel ? [label] : [])).sort();
 }

@@ -26,7 +26,7 @@ export type Change = CountChange | ValueChange;
 /** With more unmatched rows than this, rows are paired by position instead of by similarity. */
 const maxRowsPairedBySimilarity = 200;
 
-/** `keys` has the primary key of each table where it is one column. */
+/** Diffs the tables. `keys` has the primary key column of each table with a single-column key. */
 export function changesOf(actual: Tables, expected: Tables, keys: Readonly<Record<string, string>>): readonly Change[] {
   return [...new Set([...Object.keys(actual), ...Object.keys(expected)])].sort().flatMap((table): Change[] => {
     const [got = [], wanted = []] = [actual[table], expected[table]];

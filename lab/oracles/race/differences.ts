@@ -19,7 +19,7 @@ const maxValueLength = 80;
 const contextChars = 20;
 const maxLines = 20;
 
-/** `where` names the expected outcome: "in a serial order". */
+/** Returns the difference lines. `where` describes the expected outcome, e.g. "in a serial order". */
 export function differences(comparison: Comparison, where: string): readonly string[] {
   const { actual, expected, hide } = comparison;
   const line = (subject: string, got: string, wanted: string) => {

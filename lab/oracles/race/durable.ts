@@ -26,7 +26,10 @@ export function durableSteps(steps: readonly Step[]): readonly DurableStep[] {
   });
 }
 
-/** Whether the step involves `table`, by reading or writing. `table` is a key of `Run.rows`, so it may have a database prefix. */
+/**
+ * Whether the step accesses `table`. For SQL that changed rows, only the changed tables count. `table` is a key of `Run.rows`, so it may
+ * have a database prefix.
+ */
 export function involvesTable({ store, target, changed = [], tables = [] }: Step, table: string): boolean {
   if (store !== 'sql') return target === table;
   const names = changed.length > 0 ? changed : tables;

@@ -32,7 +32,9 @@ function crossProcessReadsIn(steps: readonly Step[]): readonly CrossProcessRead[
   });
 }
 
-/** Whether another process of the call read a table after a commit, and one could have been scheduled before that commit. */
+/**
+ * Whether another process of the call read a table after its commit, and some other process of that call was runnable before the commit.
+ */
 export function mayReadEarly(steps: readonly Step[]): boolean {
   return crossProcessReadsIn(steps).some(
     ({ commit, read }) =>
@@ -40,7 +42,7 @@ export function mayReadEarly(steps: readonly Step[]): boolean {
   );
 }
 
-/** A read between a write and its commit that its process does not repeat. */
+/** Finds a read that falls between another process's write and its commit, and that the reader does not repeat later. */
 export function earlyReadOf({ steps }: Run): CrossProcessRead | undefined {
   return crossProcessReadsIn(steps).find(({ write, read, commit }) =>
     steps.slice(steps.indexOf(write), steps.indexOf(commit)).includes(read),

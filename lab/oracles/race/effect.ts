@@ -18,7 +18,7 @@ export interface Evidence {
 
 const maxValueLength = 30;
 
-/** A clause, such as "two `orders` rows where any serial order creates one". */
+/** Returns the description, e.g. "two `orders` rows where any serial order creates one". */
 export function effectOf(evidence: Evidence): string {
   const [{ actual, expected, changes }] = evidence.comparisons;
   const [worst] = changes;

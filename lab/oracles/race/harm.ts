@@ -26,7 +26,10 @@ export const isHarmless = (harm: number): boolean => harm < harmWeights.hangs;
 export const hasWrongAmount = (harm: number): boolean =>
   (harm & (harmWeights.newNumber | harmWeights.amount | harmWeights.lostAmount)) !== 0;
 
-/** `ofRows` are the weights of the differences in the rows. */
+/**
+ * Combines the weights of a failure. `ofRows` are the weights of the row differences; `observesOther` is whether the result of `observe`
+ * differs.
+ */
 export function harmOf(
   kind: 'state' | keyof typeof harmWeights,
   ofRows: readonly number[],
@@ -42,7 +45,7 @@ const orderingColumnPattern =
 /** Matches names for which a position must be unique to one row, rather than just a display order. */
 const uniquePositionPattern = /seat|slot|queue|wait|ledger|journal|stream|booking|reservation/;
 
-/** Whether a column only says in which order rows are listed. */
+/** Whether the table and column names suggest that the column is only a display order. */
 export function isOrdering(table: string, column: string): boolean {
   return (
     orderingColumnPattern.test(column) && !uniquePositionPattern.test(`${table} ${column}`) && !/(?:invoice|receipt|event)s?$/.test(table)

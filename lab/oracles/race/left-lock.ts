@@ -7,7 +7,10 @@ export interface LockLeak extends LeakedLock {
   readonly waiter: Side | undefined;
 }
 
-/** Returns a leaked lock if a call waits for it or its owner tried to release it. Any other lock may be held on purpose. */
+/**
+ * Returns a leaked lock if a call timed out on an advisory lock, or the lock's owner ran an unlock. Otherwise the lock may be held on
+ * purpose.
+ */
 export function lockLeakOf({ leftLocks = [], steps, answers }: Run): LockLeak | undefined {
   const statementsOf = (side: Side) => steps.filter((step) => step.side === side && step.store === 'sql');
   const waiter = sides.find((side) => 'timeout' in (answers[side] ?? {}) && statementsOf(side).at(-1)?.label.endsWith('advisory lock'));

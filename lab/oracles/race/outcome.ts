@@ -1,4 +1,4 @@
-/** The outcome of a run as text that can be compared: without ids, times and whatever else differs between two runs of one order. */
+/** Normalizes a run's outcome for comparison, masking ids, times and other values that differ between two runs of the same order. */
 
 import { checksum } from '../../../core/text/checksum';
 import { idRange } from '../../history/ids';
@@ -43,7 +43,7 @@ function createOutcomes(history: History): Outcomes {
     const earlier = history.runs.slice(0, index).filter(({ nodes, order }) => nodes === run.nodes && order === run.order);
     return earlier.map((first) => [first, run] as const);
   });
-  // Runs that took different steps may differ because of the defect itself.
+  // Mask only differences between runs with identical steps. Other runs may differ because of the defect itself.
   const masked = new Set(repeats.filter(([x, y]) => stepsOf(x) === stepsOf(y)).flatMap(([x, y]) => differingPaths(history, x, y)));
   const cache = new WeakMap<Run, Outcome>();
   const of = (run: Run): Outcome => {
@@ -197,7 +197,7 @@ function termText(term: Term, path: string, scalar: LeafMapper): string {
   return `%${term.struct ?? ''}{${entries.sort().join(', ')}}`;
 }
 
-/** The name of a key that is part of the map's shape, rather than data such as a token. */
+/** Returns the key's name if it looks like a field (an atom or a snake_case string), rather than data such as a token. */
 function fieldOf(key: Term): string | undefined {
   return typeof key === 'string' ? /^[a-z_]+$/.exec(key)?.[0] : atomOf(key)?.replace(/^:/, '');
 }

@@ -26,7 +26,10 @@ export function subjectOf(
   return `${noun} (${withoutCodes(hide(mail.subject ?? '').replace(/\d{4,}/g, secretPlaceholder))} to ${hide(mail.to ?? '')})`;
 }
 
-/** "two mails where any serial order sends one". `numeral` writes a count; `earlier` is the number of rows before the calls. */
+/**
+ * Describes a change in an effect table, e.g. "two mails where any serial order sends one". `numeral` spells out a count; `earlier` is the
+ * number of rows before the calls.
+ */
 export function outsideEffect(change: Change, earlier: number, serial: string, numeral: (count: number) => string): string | undefined {
   const { table } = change;
   const kind = effectKindOf(table);

@@ -1,4 +1,6 @@
-/** Rates the damage left by a crash and retry. It is only `info` if it is trivial, or if another mechanism may still finish the work. */
+/**
+ * Rates the damage left by a crash and retry. Damage is rated `info` if it is trivial, or if another mechanism may still finish the work.
+ */
 import { effectKindOf } from '../../history/effects';
 import { isValueChange } from './changes';
 import { isOrdering } from './harm';

@@ -1,7 +1,7 @@
 /**
  * The crash-and-retry oracle. If a second complete run leaves a table unchanged, then a crash plus a retry must leave it as one run does. A
- * job's second run must leave all tables unchanged. The history holds the complete runs: each call alone (`a`, `b`) and both in sequence
- * (`ab`).
+ * job's second run must not repeat the first run's work. The history holds the complete runs: each call alone (`a`, `b`) and both in
+ * sequence (`ab`).
  */
 import { effectKindOf } from '../../history/effects';
 import type { History, Rows, Run } from '../../history/race';
@@ -135,7 +135,7 @@ function damageIn(table: string, compared: RetryComparison, isIdempotent: boolea
     durableSteps(run.steps.filter((step) => step.side === side)).some(({ writes }) => writes.some((step) => involvesTable(step, table)));
   if (isWrittenBy('a') && isWrittenBy('b') && changes.some((change) => overshoots(change, compared)))
     return [{ fault: 'done-twice', table, changes }];
-  // A table that only the retry writes is just recording the recovery.
+  // Ignore a table that neither a complete run nor the killed call changes: the retry is presumably recording the recovery.
   if (isSame(expected.before, expected.tables, table) && !isWrittenBy('a')) return [];
   const [got, wanted] = [countIn(actual.tables, table), countIn(expected.tables, table)];
   if (!isIdempotent && isWrittenBy('b') && got === wanted && !isSame(actual.before, actual.tables, table)) return [];

@@ -86,14 +86,14 @@ export function serializable(history: History, run: Run): Verdict {
   const [loser] = losers;
   if (loser === undefined) return fail(sameState.length > 0 ? 'answers' : 'state');
 
-  // A call may give up, as with a unique constraint or an optimistic lock, if it leaves no trace.
+  // A call may be rejected, as by a unique constraint or an optimistic lock, if it leaves the state unchanged.
   const needs = (['', 'a', 'b'] as const).filter((order) => !alone[order]);
   if (needs.length > 0) return { status: 'unknown', reason: 'the calls have not run alone', needs };
   const winner = losers.length === 2 ? '' : otherSide[loser];
   const leftNoTrace = alone[winner]?.state === actual.state && (winner === '' || actual.kinds[winner] === asFirst[winner]);
   if (!leftNoTrace && sameState.length === 0) return fail('state');
   if (sides.some(raises)) return fail('raises');
-  // Only writers may give up. From a read-only call, `{:error, :not_found}` is a wrong result.
+  // Only a call that writes may be rejected. From a read-only call, `{:error, :not_found}` is a wrong result.
   const areWriters = losers.every((side) => alone[side]?.state !== alone['']?.state);
   return leftNoTrace && areWriters ? { status: 'pass', because: 'refused' } : fail('answers');
 }
@@ -102,7 +102,7 @@ export function serializable(history: History, run: Run): Verdict {
 const leavesTrace = (serial: readonly Outcome[], { keys }: History): boolean =>
   serial.every(({ tables, before }) => changesOf(tables, before, keys).length > 0);
 
-/** Whether an answer is an exception, or a tag other than success that the call does not give when it comes first. */
+/** Whether the result is an exception, `false` or a non-`:ok` tag, and differs from `asFirst`, the call's result when it runs first. */
 function isRefusal(kind: string, asFirst: string): boolean {
   const tag = kind.replace(/^\{:ok, (?=\{:error\b)/, '');
   return kind !== asFirst && /^(?:\*\* |false$|\{?:(?!ok\b))/.test(tag);

@@ -15,7 +15,7 @@ export interface DoubleSuccess {
    * text written to empty columns (`remarks`), or in other data (`stored`).
    */
   readonly winner: 'unseen' | 'credit' | 'remarks' | 'stored';
-  /** Whether the refused call reads an amount that the other one changes. */
+  /** Whether the calls changed an amount in a table that the refused call reads, or in any table if that call makes no reads. */
   readonly takesAmount: boolean;
   /** The numbers and strings in the calls' results. `plain` excludes those inside structs. */
   readonly given: Readonly<Record<'plain' | 'all', readonly string[]>>;
@@ -27,7 +27,7 @@ export const nonAmountColumnPattern = /(?:^|_)(?:id|at|status|state|stage|phase|
 export function doubleSuccessOf(history: History, run: Run, [ab, ba]: readonly [Run, Run], refusals: readonly string[]): DoubleSuccess {
   const touched = modifiedRowsIn(run, history);
   const refused = [ab, ba].flatMap(({ steps, order }) => steps.filter(({ side }) => side === order?.[1]));
-  // A call that is refused without any read must have received the row as an argument.
+  // Assume that a call refused without any read received the row as an argument.
   const isChecked = (table: string) => !refused.some(({ effect }) => effect === 'read') || refused.some(isRead(table));
   const isAmount = ({ table, before, after }: ModifiedRow, column: string) =>
     [before, after].every((row) => isNumber(row?.[column] ?? '')) && !nonAmountColumnPattern.test(column) && !isOrdering(table, column);

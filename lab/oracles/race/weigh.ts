@@ -53,7 +53,7 @@ export function createChangeWeigher(history: History, run: Run): (changes: reado
     alone: ofLength(1).map(of),
     keys: history.keys,
   };
-  // Among lost amounts, rank the earliest read first: one that is never read is derived from another, and one read later may be.
+  // Among lost amounts, rank first the one whose table is read earliest: amounts that are read later or never are probably derived from it.
   const readAt = ({ change, weight }: WeightedChange) => {
     const index = weight === harmWeights.lostAmount ? run.steps.findIndex(isRead(change.table)) : -1;
     return index < 0 ? run.steps.length : index;
@@ -98,7 +98,7 @@ function harmlessReasonFor(change: Change, scene: WeighingContext): HarmlessReas
   return isToggle(change, scene) ? 'toggle' : isMergedValue(change, scene) ? 'merge' : undefined;
 }
 
-/** Undefined if the row is not in `tables`. */
+/** Returns the value of the change's row and column in `tables`, or undefined if the row is absent. */
 function valueIn(tables: Tables, { table, column, row }: ValueChange, { keys }: WeighingContext): string | undefined {
   const [key = '', list = []] = [keys[table], tables[table]];
   return (row[key] === undefined ? (list.length === 1 ? list[0] : undefined) : list.find((other) => other[key] === row[key]))?.[column];
@@ -145,9 +145,9 @@ function isToggle(change: ValueChange, scene: WeighingContext): boolean {
 }
 
 /**
- * Whether the extra rows are history or audit entries: no check counts them, they hold no amount, and nothing references them. One must
- * reference a row that the calls changed, and name its table or repeat its new value. A single value in a column of the same name does not
- * count, since it may be the row's own, like a shipment's status.
+ * Whether the extra rows look like audit entries: no limit check reads their table, they hold no amount, and nothing references them. One
+ * must reference a row that the calls changed, and name that row's table or repeat its new value. A single match in a column of the same
+ * name does not count, since it may be the entry's own data, like a shipment's status.
  */
 function isAuditEntry({ table, got, wanted }: CountChange, scene: WeighingContext): boolean {
   const { actual, keys } = scene;
@@ -195,8 +195,8 @@ function isBlindMerge(table: string, scene: WeighingContext): boolean {
 }
 
 /**
- * Whether some serial order gives this row the same value, and at least as many rows have it in one. For an existing row the calls must
- * also be order-independent, since they may have checked it.
+ * Whether a serial order gives this row the same value, and some serial order gives that value to at least as many rows. For an existing
+ * row the calls must also be order-independent, since they may have checked its value.
  */
 function isMergedValue(change: ValueChange, scene: WeighingContext): boolean {
   const { table, column, got } = change;

@@ -1,4 +1,4 @@
-/** The first oracle: a test that passes on one node must pass on two. */
+/** The assertion oracle of `drill --from-tests`: a test that passes on one node must pass on two. */
 import type { Trial } from '../../history/steps';
 import type { Symptom } from './symptom';
 

@@ -53,8 +53,8 @@ export class StoreUsage {
   }
 
   /**
-   * Whether the store holds plain data rather than processes. A server's writes share one or a few sites, so a site cannot identify a cache
-   * fill.
+   * Whether the store holds plain data rather than processes. All writes to a server share a few source lines, so there the line does not
+   * identify a cache fill.
    */
   #holdsData({ store }: Pick<Access, 'store'>): boolean {
     return !isOneOf(this.stores.get(store)?.kind, 'process', 'registry', 'cluster');
@@ -97,7 +97,8 @@ export class StoreUsage {
   }
 
   /**
-   * Rates a crossing. A unit test shows only that a store is node-local; in a web application it takes a request to show that this matters.
+   * Returns the severity of a write that the read missed. A unit test shows only that a store is node-local, so in a web application an
+   * error requires a request, socket event or job.
    */
   severityOf(write: Access, read: Access): 'error' | 'warning' | 'info' {
     if (this.stores.get(write.store)?.configured) return 'info';
