@@ -8,8 +8,8 @@ const run = (command: string, ...args: string[]) =>
   execFileSync(command, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }).trim();
 
 /**
- * Patches the scanner. In an uppercase sigil it lets the second of two backslashes escape the delimiter, but Elixir reads them as a pair:
- * `~S(\\)` is complete.
+ * Patches the scanner to read two backslashes in an uppercase sigil as a pair, as Elixir does, so that `~S(\\)` is complete. Unpatched, the
+ * second backslash escapes the delimiter.
  */
 function pairBackslashes(scanner: string): void {
   const text = readFileSync(scanner, 'utf8');

@@ -38,7 +38,7 @@ const sorted = [...new Set([...keptRows, ...rows])].sort(new Intl.Collator('en',
 writeFileSync(table, `${[header, ...sorted].join('\n')}\n`);
 console.log(`${rows.length} functions of ${library} ${installed.version}`);
 
-/** The major version of the Erlang on the PATH, and where its applications are. */
+/** Returns the OTP release of the Erlang on the PATH, and the folders of its `kernel` and `mnesia` applications. */
 function installedOtp(): { version: string; folders: readonly string[] } {
   const question = 'io:format("~s~n~s~n~s~n", [erlang:system_info(otp_release), code:lib_dir(kernel), code:lib_dir(mnesia)]), halt().';
   const { status, stdout, error } = spawnSync('erl', ['-noshell', '-noinput', '-eval', question], { encoding: 'utf8' });

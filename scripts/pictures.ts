@@ -1,5 +1,5 @@
-// npm run pictures: retakes the screenshots of the walkthrough and the README in a real VS Code, from the extension as it is built now,
-// and the picture of a drill. `npm run pictures -- drill` retakes only that.
+// npm run pictures: rebuilds the extension, and retakes the drill picture and the VS Code screenshots of the walkthrough and the README.
+// `npm run pictures -- drill` retakes only the drill picture.
 import path from 'node:path';
 import { takeDrillPicture } from '../test/e2e/drill-picture';
 import { takePictures, takeReadmePictures } from '../test/e2e/walkthrough-pictures';

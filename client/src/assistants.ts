@@ -3,7 +3,10 @@ import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, w
 
 const allowRunSetting = 'netsplit.mcp.allowRun';
 
-/** Only the user's own settings count, never those of a workspace. */
+/**
+ * Whether assistants may run the project: the workspace must be trusted, and the user's own settings must allow it. Workspace settings are
+ * ignored.
+ */
 const mayRun = (): boolean => workspace.isTrusted && workspace.getConfiguration().inspect(allowRunSetting)?.globalValue === true;
 
 export function registerMcpProvider({ extension, extensionUri }: ExtensionContext): Disposable {

@@ -1,6 +1,6 @@
 /**
- * The client library converts diagnostics in batches, stops when the pull is cancelled, and keeps the partial list under the result id of the whole
- * one. The server would then call that list unchanged. This middleware discards whatever a cancelled pull returns.
+ * The client library converts diagnostics in batches. If the pull is cancelled, it keeps the partial list under the result id of the full
+ * list, which the server then reports as unchanged. This middleware therefore discards the result of a cancelled pull.
  */
 import type { DiagnosticProviderMiddleware } from 'vscode-languageclient';
 

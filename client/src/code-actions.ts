@@ -1,4 +1,7 @@
-/** Converts the server's code actions to VS Code's. The language client's own conversion would let VS Code re-indent snippet edits. */
+/**
+ * Fetches the server's code actions, adds the client's own, and converts them for VS Code. The language client's default conversion would
+ * let VS Code re-indent snippet edits.
+ */
 import {
   type CodeAction,
   commands,
@@ -135,7 +138,7 @@ function withRule(command: Command, { diagnostics }: SentAction): Command {
   return command.command === caveatCommand ? { ...command, arguments: [command.arguments?.[0], diagnostics?.[0]?.code] } : command;
 }
 
-/** Shows a caveat with a button, without which VS Code cuts a message off after one line. */
+/** Shows a fix's caveat in a notification with a button. Without a button, VS Code truncates the message to one line. */
 export const showFullCaveat: NonNullable<Middleware['executeCommand']> = (command, given, next) => {
   const [caveat, rule] = given;
   if (command !== caveatCommand || typeof caveat !== 'string') return next(command, given);

@@ -19,7 +19,7 @@ const initialConfiguration = `// Netsplit configuration for this folder and its 
 }
 `;
 
-/** Writes the file into the folder of the active editor, or the one that the user picks, and opens it; an existing one is only opened. */
+/** Creates `.netsplit.json` unless it exists, and opens it. If several folders are open, the user picks one. */
 export async function createConfiguration(): Promise<void> {
   const folder = await chooseFolder('Folder for .netsplit.json', 'Open a folder first. .netsplit.json is created there.');
   if (!folder) return;

@@ -9,7 +9,7 @@ const crashWindowMs = 3 * 60 * 1000;
 export interface CrashHandler extends ErrorHandler {
   /** Resets the crash count, for a manual restart. */
   forget(): void;
-  /** Whether the server has crashed since the last reset. This handler then does the restarting and reporting. */
+  /** Whether the server has crashed since the last reset. If so, this handler restarts it or reports the error. */
   hasCrashed(): boolean;
 }
 

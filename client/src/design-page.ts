@@ -30,7 +30,7 @@ interface Page {
 /** There is at most one simulator panel, whereas each decision gets its own design panel. */
 let simulator: Page | undefined;
 
-/** Opens a design page that begins with these answers. `root` is the folder of its Mix project, where that is known. */
+/** Opens a design page prefilled with `answers`. `root` is the folder of the Mix project, if known. */
 export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, notice?: string, saved?: string): void {
   const page = newPage(context, 'design', root);
   // Set the title here: when several panels open together, only the last one loads and can name itself.
@@ -38,7 +38,7 @@ export function openDesignPage(context: ExtensionContext, answers: Situation, ro
   page.tell({ type: 'answers', answers, notice, saved, ...(root && { root: root.toString() }) });
 }
 
-/** Opens the simulator, with a scenario where one is given. */
+/** Opens the simulator, and loads `scenario` if given. */
 export function openSimulator(context: ExtensionContext, scenario?: Scenario): void {
   simulator ??= newPage(context, 'simulator');
   simulator.panel.reveal();

@@ -151,7 +151,7 @@ export async function activate(
   await start();
 }
 
-/** Ends the server; VS Code waits for it. */
+/** Stops the server. VS Code awaits the returned promise. */
 export async function deactivate(): Promise<void> {
   await client?.dispose();
   client = undefined;

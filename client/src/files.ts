@@ -1,4 +1,4 @@
-/** Reads files for the server, which in a browser and in virtual workspaces cannot. */
+/** Reads files and lists folders for the server, which has no file access in a browser or a virtual workspace. */
 
 import { type Disposable, FileType, Uri, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';

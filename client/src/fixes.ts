@@ -23,7 +23,7 @@ export function registerFixAll(client: BaseLanguageClient): Disposable {
   });
 }
 
-/** Returns what to tell the user. */
+/** Applies the safe fixes in the active editor, and returns a message for the user. */
 async function fixAll(client: BaseLanguageClient): Promise<string> {
   const document = window.activeTextEditor?.document;
   if (!document || (document.languageId !== 'elixir' && !client.getFeature(CodeActionRequest.method).getProvider(document)))

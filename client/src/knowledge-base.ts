@@ -13,7 +13,10 @@ export interface Outcome {
   readonly file?: Uri;
 }
 
-/** The file that a folder's sections are written into, whether or not it exists. Throws an Error when the setting is not a Markdown file in the folder. */
+/**
+ * Returns the URI of the folder's knowledge base, which may not exist yet. Throws if `netsplit.learnings.path` does not name a Markdown
+ * file inside the folder.
+ */
 export async function knowledgeBaseOf(folder: WorkspaceFolder): Promise<Uri> {
   const chosen = workspace.getConfiguration('netsplit', folder.uri).get<string>('learnings.path', '').trim();
   if (chosen !== '') {

@@ -3,8 +3,8 @@ import { type Disposable, type LanguageConfiguration, languages } from 'vscode';
 import { unlessContributed } from './other-extensions';
 
 /**
- * `do` and `end` are left out: VS Code would take `do:` for a bracket that nothing closes. So are `<<` and `>>`: VS Code would insert the
- * `>>`, and does not type over a closer of two characters.
+ * Omits `do`/`end`, because VS Code would treat `do:` as an unclosed bracket. Omits `<<`/`>>`, because VS Code would auto-insert `>>` but
+ * cannot type over a two-character closing bracket.
  */
 const configuration: LanguageConfiguration = {
   comments: { lineComment: '#' },

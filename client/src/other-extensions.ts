@@ -7,7 +7,7 @@ export interface Contributions {
   readonly grammars?: readonly { readonly language?: string }[];
 }
 
-/** Keeps a fallback registered for as long as no extension contributes the same, while extensions are installed and removed. */
+/** Registers a fallback while no extension matches `contributes`. Rechecks whenever extensions are installed or removed. */
 export function unlessContributed(
   contributes: (contributions: Contributions) => boolean | undefined,
   register: () => Disposable,

@@ -38,7 +38,7 @@ interface GeneralSettings {
   };
 }
 
-/** A rule, and what it finds. */
+/** A rule's id and its one-line description. */
 export interface RuleSummary {
   readonly id: string;
   readonly summary: string;

@@ -19,7 +19,7 @@ export function columnBeside({ viewColumn }: WebviewPanel): ViewColumn {
   return viewColumn === ViewColumn.One ? ViewColumn.Two : ViewColumn.One;
 }
 
-/** `line` counts from 1. Unlike `showTextDocument`, this opens a log that is too large for extensions to see. */
+/** Opens a file at a one-based line. Unlike `showTextDocument`, this also works for a log above VS Code's size limit for extensions. */
 export async function openLine(uri: Uri, line: number, viewColumn: ViewColumn): Promise<void> {
   await commands.executeCommand('vscode.open', uri, { viewColumn, selection: new Range(line - 1, 0, line - 1, 0) });
 }

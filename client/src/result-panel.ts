@@ -15,9 +15,9 @@ interface Placement {
 }
 
 export interface ResultPanel<Shown> {
-  /** Replaces what the page shows. A new page opens in `viewColumn`. */
+  /** Replaces the result and reveals the page. If the page is closed, opens it in `viewColumn`. */
   show(shown: Shown, placement: Placement): void;
-  /** Changes what an open page shows, without revealing it. `change` returns undefined to leave it. */
+  /** Updates the result on an open page, without revealing it. `change` returns undefined to keep the current result. */
   update(change: (shown: Shown) => Shown | undefined): void;
   /** Reveals the page, or opens one that has no result yet. */
   reveal(title: string, placement: Placement): void;

@@ -91,8 +91,8 @@ async function projectIn(root: Uri | undefined): Promise<ProjectFacts | undefine
 }
 
 /**
- * Returns the texts of the project's open documents, newest first, and then of its files on disk. A virtual file system is too slow to
- * search while typing.
+ * Returns the texts of the project's `lib` sources: the open documents, newest first, and then the files on disk. Does not search a virtual
+ * file system, which is too slow while typing.
  */
 async function sourcesIn(root: Uri | undefined): Promise<string[]> {
   if (!root) return [];

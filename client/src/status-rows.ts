@@ -13,7 +13,7 @@ export interface Row {
 
 export type ServerState = 'starting' | 'running' | 'stopped';
 
-/** Findings by severity. */
+/** The number of findings of each severity. */
 export interface Counts {
   readonly error: number;
   readonly warning: number;

@@ -1,4 +1,4 @@
-/** The language status of the active editor: state, findings, configuration, and what makes Netsplit slow. */
+/** Shows the active editor's language status items: server state, finding counts, configuration, and why linting is slow or incomplete. */
 import {
   commands,
   DiagnosticSeverity,

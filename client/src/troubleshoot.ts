@@ -1,4 +1,4 @@
-/** One entry of the palette for the commands about the extension itself. */
+/** The Troubleshoot command: a quick pick for showing the log, restarting the server or copying debug information. */
 import { commands } from 'vscode';
 import { askOne } from './design/quick-input';
 

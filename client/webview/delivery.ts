@@ -10,7 +10,7 @@ export interface Acknowledgement {
 }
 
 export interface Outbox {
-  /** Replaces an unacknowledged message of the same type. */
+  /** Sends a message, or queues it until the page has loaded. Replaces any unacknowledged message of the same type. */
   send(message: ToPage): void;
   /** Posts all unacknowledged messages. Call it whenever the page has loaded. */
   resend(): void;
@@ -37,7 +37,7 @@ export function createOutbox(post: (message: ToPage & { readonly sequence: numbe
   };
 }
 
-/** The page's side: handles a numbered message once, however often it arrives. */
+/** Creates the page's receiver, which acknowledges each numbered message and ignores duplicates. */
 export function createInbox(
   handle: (message: ToPage) => void,
   reply: (acknowledgement: Acknowledgement) => void,

@@ -5,7 +5,7 @@ import type { ProjectFacts } from '../../design/code/types';
 /** A message from a page to the extension. `answers` is parsed like an answers file. */
 export type ToExtension =
   | { readonly type: 'ready' }
-  /** The name of the decision, for the tab. It is empty while there is none. */
+  /** The decision's name, for the tab title. Empty until a use case or name is given. */
   | { readonly type: 'name'; readonly text: string }
   | { readonly type: 'copy'; readonly text: string }
   | { readonly type: 'create-files' | 'save' | 'simulate' | 'open'; readonly answers: unknown };

@@ -147,7 +147,7 @@ function lineOf(keyword: string, given: string): string {
 const rewordedFields = new Set(['reason', 'notes', 'coverage', 'details', 'stopped', 'problems', 'remedy', 'proof', 'caveats']);
 
 /**
- * Rewords the `rewordedFields` of a JSON value, recursively. Leaves all other fields unchanged, and any detail that quotes the application.
+ * Rewords the `rewordedFields` of a JSON value, recursively. Skips a `details` line that contains ": ", which may quote the application.
  */
 export function withEditorWording<Value>(value: Value, run: MessageSource, field = ''): Value {
   if (Array.isArray(value)) return value.map((item) => withEditorWording(item, run, field)) as Value;

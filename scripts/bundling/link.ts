@@ -1,5 +1,5 @@
-// Assigns the chunks to the files of dist/. The first bundle that needs a chunk contains it, and the others read it from that file at run
-// time.
+// Assigns the chunks to the files of dist/. Browser-capable bundles contain all that the browser needs. Any other chunk goes into one
+// bundle, from whose file the others read it at run time.
 import path from 'node:path';
 import { Script } from 'node:vm';
 import { chunkMarker, compileSharedChunks, type SharedChunks, sharedMarker } from '../../cli/src/process/shared-chunks';
@@ -52,7 +52,7 @@ export function link(bundles: readonly Bundle[], chunks: readonly Chunk[]): Read
   );
 }
 
-/** The parentheses around a chunk's function tell V8 to compile it at once, instead of scanning it now and again when it is called. */
+/** Returns a bundle's source. Each chunk's function is parenthesised, so that V8 compiles it eagerly instead of parsing it twice. */
 function sourceOf(entry: string, own: readonly Chunk[], shared: SharedChunks): string {
   const definitions = own.map(({ id, body }) => `${chunkMarker}${id}\n"${id}":(function(){${body}}),`);
   return `(function () {

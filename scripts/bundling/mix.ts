@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { copyWithLf } from './text-files';
 
-/** Replaces `folder` with a Mix dependency. The product in the repository `root` must be built. */
+/** Writes the Mix package to `folder`, replacing its content. Requires a finished build in the repository `root`. */
 export function writeMixPackage(root: string, folder: string): void {
   const { name, version, homepage, files } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
   if (!readFileSync(path.join(root, 'mix/mix.exs'), 'utf8').includes(`version: "${version}"`))
@@ -41,7 +41,7 @@ export function writeMixArchive(folder: string, file: string, environment = proc
     return 'it needs Elixir 1.14 or later, and `mix` does not run here';
   const build = mkdtempSync(path.join(tmpdir(), 'netsplit-archive-'));
   try {
-    // `rNN` makes a later compiler write modules that OTP NN loads. An installed Netsplit archive must stay out of the build.
+    // The `rNN` option makes a newer compiler emit modules that OTP NN can load. `MIX_ARCHIVES` hides any installed Netsplit archive.
     const env = {
       ...environment,
       MIX_ENV: 'prod',

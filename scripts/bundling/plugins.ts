@@ -90,7 +90,7 @@ export const agentSources: Plugin = {
           .map((file) => [file, stripDocsAndComments(readText(path.join(folder, file)))]),
       );
       if (!build.initialOptions.minify) return { contents: `export default ${JSON.stringify(sources)};` };
-      // Brotli packs this a fifth smaller than the VSIX's deflate does. It takes a second, so only the product gets it.
+      // Brotli output is a fifth smaller than the VSIX's deflate. Compressing takes a second, so only minified builds do it.
       const base64 = brotliCompressSync(JSON.stringify(sources)).toString('base64');
       return {
         contents: `import { brotliDecompressSync } from 'node:zlib';
@@ -121,7 +121,7 @@ export const withoutZod3: Plugin = {
   },
 };
 
-/** The Dockerfile parser uses `Buffer`, which browsers lack, only to recognise a byte order mark. */
+/** Replaces `Buffer`, which browsers lack, in the Dockerfile parser. The parser uses it only to recognise a byte order mark. */
 export const withoutBuffer: Plugin = {
   name: 'without-buffer',
   setup(build) {

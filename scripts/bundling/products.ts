@@ -9,7 +9,7 @@ import { commonjsOptions } from './options';
 import { buildIfStale } from './stamp';
 import { readText } from './text-files';
 
-/** The order decides which file holds a shared chunk: see `link`. */
+/** The order decides which file holds a shared chunk: see `linkBundles`. */
 export const bundles: readonly Bundle[] = [
   { entry: 'cli/src/start-for-editors.ts', outfile: 'dist/server.js', browserEntry: 'server/src/main.ts' },
   { entry: 'client/src/start.ts', outfile: 'dist/client.js', browserEntry: 'client/src/start.ts' },

@@ -1,4 +1,4 @@
-// Skips the build if dist/ is up to date. `npm ci`, `npm start` and `npm test` each request one.
+// Skips the build if dist/ is up to date, because `npm ci`, `npm start` and `npm test` each trigger a build.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-// Text goes into the product with LF, even if an editor or a checkout gave the source CRLF.
+// Normalises shipped text files to LF, even if an editor or a checkout wrote CRLF.
 import { isUtf8 } from 'node:buffer';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -9,7 +9,7 @@ export const readText = (file: string): string =>
     .replace(/^\uFEFF/, '')
     .replaceAll('\r\n', '\n');
 
-/** Copies a file or a folder. Binary files keep their bytes. */
+/** Copies a file or a folder, converting CRLF to LF in text files. */
 export function copyWithLf(from: string, to: string): void {
   if (statSync(from).isDirectory()) {
     for (const name of readdirSync(from)) copyWithLf(path.join(from, name), path.join(to, name));

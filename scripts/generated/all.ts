@@ -1,4 +1,4 @@
-// All generated files: writes those that differ, or with --check names them. scripts/generate.ts starts it.
+// Rewrites the generated files that are out of date, or with --check only lists them. Started by scripts/generate.ts.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { explain } from '../../core/lint/explain';

@@ -1,4 +1,4 @@
-/** docs/cli.md: the commands, what they share (from `cli-page.md`), and the limits on their input. */
+/** Generates docs/cli.md: the commands, their shared flags and behaviour (from `cli-page.md`), and their input limits. */
 import { readFileSync } from 'node:fs';
 import { help } from '../../cli/src/commands/index';
 import { formatNames } from '../../cli/src/format/formats';

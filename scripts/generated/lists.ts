@@ -27,7 +27,7 @@ function ruleList(): string {
     .join('')}`;
 }
 
-/** Imports each file of core/libraries that exports a part of `LibraryFile`. */
+/** Returns an index that imports each file of core/libraries that exports a field of `LibraryFile`. */
 function libraryIndex(): string {
   const names = readdirSync(path.join(root, 'core/libraries'))
     .filter((file) =>

@@ -1,4 +1,4 @@
-// docs/rules/quality.md
+// Generates docs/rules/quality.md by filling quality-page.md with figures from test/corpus.
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isErrorOrWarning, keyOf, readScore } from '../quality/tables';
@@ -51,7 +51,7 @@ const tally = (rows: readonly Row[], column: string, value: string) => rows.filt
 
 const recall = (bugs: readonly Row[]): string => `${bugs.filter(({ rule }) => rule).length} of ${bugs.length}`;
 
-/** The rows of a table's last sample. `column` numbers the samples. */
+/** Returns the rows of a table's most recent sample: those whose `column` equals that of the last row. */
 function latest(name: string, column: string): readonly Row[] {
   const rows = readTsv(name);
   return rows.filter((row) => row[column] === rows.at(-1)?.[column]);

@@ -29,8 +29,8 @@ export function measureIdling(): () => number {
 }
 
 /**
- * Runs one more file at a time than there are cores, because tests often wait for nodes and browsers. An extra lane takes short files while
- * at least half a core is idle.
+ * Runs cores + 1 files at a time, because tests often wait for nodes and browsers. One more short file may run while at least half a core
+ * is idle.
  */
 export async function runInLanes<File extends SuiteMember>(files: readonly File[], run: (file: File) => Promise<void>): Promise<void> {
   const waiting = interleaveSuites(files);

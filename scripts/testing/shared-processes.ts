@@ -23,7 +23,7 @@ export interface SharedProcesses {
   finish(): readonly string[];
 }
 
-/** `files` are bundled tests, which start in this order. `timeout` is for each of them, in milliseconds. */
+/** Prepares `count` processes that share a queue of the bundled test `files`, taken in order. `timeout` is per file, in milliseconds. */
 export async function shareProcesses(files: readonly string[], count: number, timeout: number): Promise<SharedProcesses> {
   const names = Array.from({ length: count }, (_, index) => `process-${index + 1}`);
   await bundle({ ...esmOptions, entryPoints: names.map((out) => ({ in: 'test/support/shared-process.ts', out })), outdir: 'out/test' });

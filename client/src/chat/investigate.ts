@@ -35,7 +35,10 @@ export async function openInChat(subjects: readonly InvestigationSubject[]): Pro
 
 const isFinding = ({ source, code }: Diagnostic): boolean => source?.split(' ')[0] === 'netsplit' && code !== undefined;
 
-/** Returns at most one code action, which covers all of Netsplit's errors and warnings among `diagnostics`. */
+/**
+ * Returns one code action for Netsplit's errors and warnings among `diagnostics`, except those about suppression comments. Returns none if
+ * there are none, or if the editor has no chat.
+ */
 export function investigateActions(uri: Uri, diagnostics: readonly Diagnostic[]): readonly CodeAction[] {
   const findings = diagnostics.filter(
     (each) => isFinding(each) && each.severity <= DiagnosticSeverity.Warning && !ruleOf(each).endsWith('-suppression'),

@@ -16,7 +16,7 @@ async function describe({ rule, isReproduced, evidence }: InvestigationSubject):
   const lines = evidence.map(({ text, place }) => (place ? `${workspace.asRelativePath(place.uri)}:${place.line}: ${text}` : text));
   const excess = lines.length - limits.lines;
   if (excess > 0) lines.splice(limits.lines / 2, excess, `… ${excess} more`);
-  // Include no code excerpts for a finding about a secret: they would contain the secret, whatever it is named.
+  // Include no code excerpts for a finding about a cookie or secret: masking could miss the secret.
   const places = /cookie|secret/.test(rule) ? [] : evidence.flatMap(({ place }) => place ?? []);
   const distinct = places.filter(
     (place, index) => index === places.findIndex(({ uri, line }) => uri.path === place.uri.path && Math.abs(line - place.line) <= 1),

@@ -16,7 +16,7 @@ import { knowledgeBaseOf, knowledgeBaseText } from '../knowledge-base';
 import { parseProjectUri, projectOf } from './project';
 import { askBySearch, type PickItem, separator } from './quick-input';
 
-/** A row of the picker: a use case, or earlier answers. */
+/** An item of the wizard's opening quick pick: a use case for a new decision, or the answers of an earlier one. */
 interface WizardStart {
   readonly situation: Situation;
   readonly saved?: { readonly choice: SavedChoice | undefined; readonly folder: WorkspaceFolder };

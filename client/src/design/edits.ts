@@ -1,4 +1,4 @@
-/** Edits to files of the project, which the user can see as diffs and apply with one click: all of them or none. */
+/** Previews edits to the project's files as diffs, which the user applies or discards together. */
 import {
   commands,
   Disposable,
@@ -121,7 +121,7 @@ async function apply(): Promise<void> {
   await showOutcome(await applyAndSave(proposal).catch((error: Error) => ({ done: false, text: error.message })));
 }
 
-/** VS Code gives a document uniform line endings, even if the file on disk mixes them. */
+/** Converts all line endings to `ending`. VS Code does the same to a document whose file mixes them. */
 const withLineEndings = (text: string, ending: string): string => text.replace(/\r?\n/g, ending);
 
 /** Returns the paths of the files whose current text, saved or not, is neither the edit's `before` nor its result. */

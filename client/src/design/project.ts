@@ -12,7 +12,7 @@ export async function projectOf(root?: Uri): Promise<ProjectFacts> {
   return projectFacts({
     now: Date.now(),
     read: async (path) => found && textOf(Uri.joinPath(found, path)),
-    // Opening a document would also send it to every language server.
+    // Read the file directly: opening it as a document would send it to every language server.
     peek: async (path) => found && workspace.fs.readFile(Uri.joinPath(found, path)).then(decodeLossy, () => undefined),
     list: async (path) =>
       found

@@ -16,7 +16,7 @@ export async function askOne<Value>(placeHolder: string, items: readonly PickIte
   return chosen?.value;
 }
 
-/** Like `askOne`, where `search` finds and ranks the items for what is typed. */
+/** Like `askOne`, but calls `search` for the items whenever the query changes, and keeps their order. */
 export function askBySearch<Value>(placeholder: string, search: (query: string) => readonly PickItem<Value>[]): Promise<Value | undefined> {
   const pick = window.createQuickPick<PickItem<Value>>();
   const list = (query: string) => {

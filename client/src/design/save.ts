@@ -54,7 +54,7 @@ async function recordFile({ uri }: WorkspaceFolder, fileName: string): Promise<U
   return Uri.joinPath(home, known ?? `${String(next).padStart(4, '0')}-${fileName}`);
 }
 
-/** A record that exists is edited and left unsaved, so that the difference can be seen. */
+/** Creates the decision record. An existing record is edited but left unsaved, so that the user can review the change. */
 async function writeRecord(file: Uri, text: string): Promise<Outcome | undefined> {
   const shown = workspace.asRelativePath(file, false);
   const edit = new WorkspaceEdit();

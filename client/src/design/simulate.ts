@@ -20,7 +20,7 @@ export interface SimulateArgument {
   readonly play?: boolean;
 }
 
-/** Opens the simulator, with the scenario of the argument where there is one. */
+/** Opens the simulator, or copies a scenario to the clipboard, as the `SimulateArgument` specifies. */
 export async function simulate(context: ExtensionContext, argument?: unknown): Promise<void> {
   const { preset, scenario: given, seed, copy, play }: SimulateArgument = typeof argument === 'object' && argument !== null ? argument : {};
   if (given === undefined && preset === undefined) return openSimulator(context);

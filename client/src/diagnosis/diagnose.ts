@@ -1,4 +1,4 @@
-/** Doctor: asks what to read, and shows the diagnosis. */
+/** The Doctor commands: ask for a log or another source, and show the diagnosis. */
 import { type CancellationToken, commands, Disposable, type TextEditor, Uri, ViewColumn, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { Diagnosis } from '../../../doctor/diagnosis';
@@ -76,7 +76,7 @@ export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPan
   );
 }
 
-/** The clipboard is not read until the user chooses it. */
+/** Asks what to diagnose. Does not read the clipboard, which is read only if the user chooses it. */
 function askSource(): Promise<Source | undefined> {
   const editor = window.activeTextEditor;
   const items: PickItem<Source>[] = [];

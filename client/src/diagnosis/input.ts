@@ -17,7 +17,7 @@ export interface LogInput {
 
 const chunkSize = 256 * 1024;
 
-/** A file that cannot be streamed is held in memory whole. */
+/** The size limit for a file that cannot be streamed, and so must be read into memory at once. */
 const maxUnstreamedMiB = 64;
 
 export const nameOf = ({ path }: Uri): string => path.slice(path.lastIndexOf('/') + 1);
@@ -61,7 +61,7 @@ export function createClipboard(): Clipboard {
   };
 }
 
-/** Throws an Error that says why the file cannot be read. */
+/** Opens a file, which may be gzipped, as a log source. Throws an Error with the reason if it cannot be read. */
 export async function fileInput(file: Uri, streamFile: StreamFile | undefined): Promise<LogInput> {
   // Include the folder, because the logs of different nodes often have the same file name.
   const name = workspace.asRelativePath(file);

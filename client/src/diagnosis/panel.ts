@@ -17,7 +17,7 @@ import { createResultPanel } from '../result-panel';
 import { copyProbe } from './probe';
 
 export interface DiagnosisPanel {
-  /** Replaces what the page shows. A new page opens in `column`. */
+  /** Replaces the panel's content. If the panel is closed, opens it in `column`. */
   show(result: Omit<ShownInvestigation, 'format'>, column?: ViewColumn): void;
 }
 

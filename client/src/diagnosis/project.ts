@@ -28,7 +28,7 @@ export async function chooseProject(): Promise<Uri | 'cancelled' | undefined> {
   return (await askOne('Which project is it about?', items)) ?? 'cancelled';
 }
 
-/** False for untitled documents, dependencies, build output and files outside the open folders. */
+/** False for untitled documents, dependencies and build output. If folders are open, also false for files outside them. */
 function isOwnFile(uri: Uri): boolean {
   if (uri.scheme === 'untitled' || /\/(?:deps|_build)\//.test(uri.path)) return false;
   return (workspace.workspaceFolders ?? []).length === 0 || workspace.getWorkspaceFolder(uri) !== undefined;

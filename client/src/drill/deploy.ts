@@ -7,7 +7,7 @@ export interface Deploy {
   readonly explores: boolean;
 }
 
-/** Looks for a `.git` entry instead of running git, since the workspace may be untrusted. */
+/** Whether the folder is in a git repository. Looks for `.git` instead of running git, since the workspace may be untrusted. */
 export async function isInRepository(folder: Uri): Promise<boolean> {
   try {
     await workspace.fs.stat(Uri.joinPath(folder, '.git'));
@@ -31,7 +31,7 @@ const refChoice = (from: string, description: string): Choice => ({
   from,
 });
 
-/** Asks both questions in one quick pick. With two, an open webview would steal the focus in between. */
+/** Asks for the git ref and then the traffic, in one quick pick. Between two quick picks, an open webview would steal the focus. */
 export async function askForDeploy(cli: LabCli, root: Uri, project: string): Promise<Deploy | undefined> {
   const refs = [
     refChoice('HEAD', 'The last commit'),

@@ -32,7 +32,10 @@ async function pickFile(): Promise<Uri | undefined> {
   return (await window.showOpenDialog({ title: 'Open the history of a drill', ...(defaultUri && { defaultUri }) }))?.[0];
 }
 
-/** The project whose files the page links to. A history from CI is often outside of it. */
+/**
+ * Returns the project against which the history's paths are resolved. May ask the user, since a history from CI is often outside any
+ * project.
+ */
 async function rootFor(file: Uri, projects: readonly Uri[]): Promise<Uri | undefined> {
   const [around] = projects.filter((root) => pathWithin(root, file) !== undefined).sort((a, b) => b.path.length - a.path.length);
   if (around || projects.length <= 1) return around ?? projects[0] ?? Uri.joinPath(file, '..');

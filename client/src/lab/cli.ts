@@ -7,7 +7,7 @@ import type { Place } from '../../../core/picture/types';
 import type { ExploreList } from '../drill/survey';
 import type { ToolName } from './tools';
 
-/** A pair of calls, or a drill. */
+/** The unit that a run reports on: one pair of calls in a race, or one drill. */
 export interface Scenario extends Partial<Place> {
   readonly id: string;
   readonly name: string;
@@ -82,8 +82,8 @@ export interface LabCli {
   ): Promise<void>;
   /** Lists the functions that an exploring drill would call. Compiles the project, but calls none of them. */
   survey(invocation: Invocation, token: CancellationToken): Promise<ExploreList | { readonly error: string }>;
-  /** Records the findings of `check` in `cwd`. `text` says how many were written, or why none were. */
+  /** Writes the findings of `check` in `cwd` to the baseline `file`. `text` is a message with their count, or the error. */
   writeBaseline(cwd: string, file: string, token: CancellationToken): Promise<{ readonly done: boolean; readonly text: string }>;
-  /** The branches and tags of the repository around a folder, the newest first. */
+  /** Lists up to 500 branches and tags of the repository that contains the folder, newest first. */
   refsIn(folder: string): Promise<readonly { readonly name: string; readonly subject: string }[]>;
 }

@@ -70,7 +70,7 @@ export async function confirmVerify(
 }
 
 interface ConsentQuestion extends Settings, Pick<Invocation, 'tool' | 'env'>, Pick<Tool, 'question' | 'effect' | 'mixEnv'> {
-  /** The answer is stored under this name. */
+  /** Part of the key under which the user's consent is stored. */
   readonly name: string;
 }
 

@@ -1,4 +1,4 @@
-/** Rewords a CLI event for the editor, so that no message recommends a command-line flag. Applied to every event. */
+/** Replaces command-line flags in a CLI event's messages with their equivalents in the editor. */
 import { rewordForEditor, withEditorWording } from '../../webview/wording';
 import type { Invocation, LabEvent, Report, ScenarioResult } from './cli';
 import { tools } from './tools';

@@ -8,7 +8,10 @@ import { childrenOf, isFileBacked, kindOf, projectOf, toolOf } from './tree';
 export interface Job {
   readonly tool: ToolName;
   readonly project: TestItem;
-  /** The items to run: declared races or drills and files that declare none, or else a built-in item or some of its scenarios. */
+  /**
+   * The items to run. Either races and drills from files (the file itself if it declares none), or a built-in item or some of its
+   * scenarios.
+   */
   readonly targets: readonly TestItem[];
   /** The built-in item that the job belongs to, such as "Drill the application". Undefined for race and drill files. */
   readonly unwritten?: TestItem;
@@ -64,7 +67,9 @@ export function withDeploy(job: Job, deploy: Deploy | undefined): Job {
 
 export const argumentOf = ({ uri, range }: TestItem): string => `${uri?.fsPath}${range ? `:${range.start.line + 1}` : ''}`;
 
-/** Before Elixir 1.16, `mix test` takes a line only with a single file. */
+/**
+ * Returns `file:line` for a single test, and only the files for several: before Elixir 1.16, `mix test` accepts a line only with one file.
+ */
 function testArguments(items: readonly TestItem[]): readonly string[] {
   return items.length === 1 ? items.map(argumentOf) : [...new Set(items.flatMap(({ uri }) => uri?.fsPath ?? []))];
 }

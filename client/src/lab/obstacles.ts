@@ -10,7 +10,10 @@ export interface ProjectFileFacts {
   readonly isInRepository: boolean;
 }
 
-/** For each built-in item, why it cannot run, or undefined if it can. The text follows the project's name: "has no tests". */
+/**
+ * For each built-in item, why it probably cannot run, or undefined if no reason was found. The text follows the project's name: "has no
+ * tests".
+ */
 export type Obstacles = Readonly<Record<BuiltInItem['kind'], string | undefined>>;
 
 const joinWithoutComments = (texts: readonly string[]): string => texts.join('\n').replace(/(?:^|[ \t])#(?!\{).*/gm, '');

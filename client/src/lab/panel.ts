@@ -6,7 +6,7 @@ import type { ToolName } from './tools';
 
 export const verifyCommand = 'netsplit.verify';
 
-/** Shows a run's progress in the panel. If `tab` is given, opens the panel immediately, with that title if it is new. */
+/** Shows a run's progress in the panel. If `tab` is given, reveals the panel immediately; a newly opened panel gets `tab` as its title. */
 export type TrackRun = (run: {
   readonly name: string;
   readonly tab: string | undefined;
@@ -17,7 +17,10 @@ interface TrackedRun {
   report(progress: string): void;
   /** Ends the run. Shows `summary`, unless the run has already updated the result on the page. */
   end(summary?: string): void;
-  /** Ends the run and shows `answer`, such as a verdict. Reopens the panel if it was closed. */
+  /**
+   * Ends the run and shows `answer`, such as a verdict: in the panel, which is reopened if needed, or as a notification if another run is
+   * queued.
+   */
   conclude(answer: Pick<RunStatus, 'text' | 'verification'>, onRequest?: OnVerdictRequest): void;
 }
 

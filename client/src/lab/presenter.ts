@@ -48,12 +48,12 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   pageOfFailure(origin: ResultOrigin, result: Result, failure: FailureOf<Result>): Shown;
   /** Extends a failure's page with data that only the final finding carries. */
   withFinding?(shown: Shown, finding: Whole['findings'][number]): Shown;
-  /** Returns the page of a result of any status. Omitted by tools that have pages only for failures. */
+  /** Returns the page of a result, failed or not, or undefined if it has none. Omitted by tools that have pages only for failures. */
   pageOfResult?(origin: ResultOrigin, result: Result): Shown | undefined;
   isShown(value: unknown): value is Shown;
   choiceOf(shown: Shown): { readonly label: string; readonly detail: string };
   show(shown: Shown, options?: { readonly preserveFocus: boolean }): void;
-  /** Changes the page if it is open. `change` returns undefined to leave it. */
+  /** Updates the page if it is open. `change` returns undefined to keep the current content. */
   update(change: (shown: Shown) => Shown | undefined): void;
   readonly track: TrackRun;
   /** The name of the scenario that a page shows. */

@@ -37,7 +37,10 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
   const { tool, nothingToShow } = presenter;
   const views: ResultViews<Shown> = { tree, squiggles, messages: new Map(), pages: new Map() };
 
-  /** The argument comes from a code action, from the button of a test message, or from the menu of an item. Without one, the user picks. */
+  /**
+   * Opens a result page. The argument comes from a code action, a test message's button or an item's menu. Without one, the user picks a
+   * page.
+   */
   async function show(argument: unknown): Promise<void> {
     const { message, id } = Object(argument);
     const given = presenter.isShown(argument) ? argument : (views.messages.get(message?.contextValue) ?? views.pages.get(id));

@@ -27,7 +27,10 @@ interface RunDependencies {
   readonly runners: Readonly<Record<RunKind, Runner>>;
 }
 
-/** Starts a run from a command. `choose` is called once the items are up to date. With `deploy`, the user is not asked for one. */
+/**
+ * Starts a run from a command. `choose` selects the test items once the tree is up to date. Passing `deploy` skips the questions of a
+ * deploy drill.
+ */
 export type RunChosen = (tool: RunKind, choose: () => Promise<readonly TestItem[] | undefined>, deploy?: Deploy) => Promise<void>;
 
 export interface Runs {
@@ -55,7 +58,7 @@ export function createRuns({ context, cli, controller, tree, runners }: RunDepen
     if (!canRun(cli)) return;
     await tree.settled();
     const jobsNow = () => jobsOf(request.include ?? childrenOf(controller.items), request.exclude);
-    // Run All Tests also reaches this controller in projects without such files.
+    // Stay silent for Run All Tests (no `include`), which calls this controller even in projects without race or drill files.
     if (jobsNow().length === 0 && request.include)
       void window.showInformationMessage(
         'There are no race files or drill files in test/netsplit. Expand the project, and run one of its entries.',
@@ -81,7 +84,7 @@ export function createRuns({ context, cli, controller, tree, runners }: RunDepen
       run.enqueued(item);
     }
     const endings: Record<RunKind, JobOutcome[]> = { race: [], drill: [], twoNodes: [] };
-    // An extension cannot cancel the token of a test run, so the page's button needs a second one.
+    // An extension cannot cancel a test run's own token, so the page's Cancel button needs a second token.
     const cancellation = new CancellationTokenSource();
     const { token } = cancellation;
     run.token.onCancellationRequested(() => cancellation.cancel());
@@ -121,7 +124,7 @@ export function createRuns({ context, cli, controller, tree, runners }: RunDepen
     }
   }
 
-  /** Saves the open files before the run, as the Testing view does. */
+  /** Like the Testing view, saves the open files before the run unless `testing.saveBeforeTest` is off. */
   const runChosen: RunChosen = async (tool, choose, deploy) => {
     if (!canRun(cli, tool)) return;
     await tree.settled();

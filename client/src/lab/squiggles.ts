@@ -1,4 +1,7 @@
-/** Shows the findings of races and drills as diagnostics. Each remains until every scenario that produced it has rerun or been removed. */
+/**
+ * Shows the findings of races and drills as diagnostics. Each remains until its proven fix is applied, or until every scenario that
+ * produced it has rerun or been removed.
+ */
 import {
   CodeAction,
   CodeActionKind,

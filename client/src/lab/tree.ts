@@ -1,6 +1,6 @@
 /**
- * Maintains the Testing view's tree: Mix projects, their race and drill files with the declarations in them, and the built-in items. Lists
- * only what can run.
+ * Maintains the Testing view's tree: Mix projects, their race and drill files with the declarations in them, and the built-in items. Hides
+ * built-in items that probably cannot run.
  */
 import { Disposable, Range, type TestController, type TestItem, type TestItemCollection, Uri, workspace } from 'vscode';
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
@@ -63,7 +63,7 @@ export interface TestTree extends Disposable {
   scenarioItem(parent: TestItem, scenario: Scenario): TestItem;
 }
 
-/** `onChange` is called after items may have been removed. */
+/** Creates the tree and keeps it in sync with the workspace. `onChange` is called after each update, which may have removed items. */
 export function createTree(controller: TestController, client: BaseLanguageClient, cli: LabCli, onChange: () => void): TestTree {
   let queue = Promise.resolve();
   const waiting = new Set<string>();

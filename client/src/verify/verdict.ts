@@ -20,7 +20,9 @@ export interface VerifyReport extends Report, Pick<Verification, 'verdict' | 'co
   readonly tests?: Partial<Record<Version, StatusCounts>>;
 }
 
-/** The verdict `fixed` does not imply this: an already suppressed failure may remain. */
+/**
+ * Whether every race and drill passed after the change. The verdict `fixed` does not imply this: an already suppressed failure may remain.
+ */
 export const haveAllFilesPassed = ({ checks }: VerifyReport): boolean =>
   checks.every(({ kind, after }) => kind === 'default' || after?.status === 'passed');
 

@@ -50,7 +50,7 @@ export function algorithmCards(page: DecidedPage): TemplateResult {
   return html`<div class="cards">${page.evaluation.algorithms.map(card)}</div>`;
 }
 
-/** Remains a button after it is pressed, so that keyboard focus is not lost. */
+/** Renders the Pick button. It remains a button once picked, so that keyboard focus is not lost. */
 function pickButton({ selected, evaluation, pick }: DecidedPage, option: string): TemplateResult {
   const isSelected = option === selected.option;
   const text = isSelected ? 'Picked' : 'Pick';

@@ -36,7 +36,7 @@ export interface Page {
   answer(question: Question, value: AnswerValue, stay?: boolean): void;
   open(question: Question): void;
   name(text: string): void;
-  /** Selects an option to show. Passing the recommended option, or none, clears the user's selection. */
+  /** Selects an option to show. Passing none clears the user's selection, as does passing the recommended option if it fits. */
   pick(option?: string): void;
   /** Replaces several answers at once. */
   relax(answers: Situation): void;

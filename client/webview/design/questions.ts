@@ -16,7 +16,7 @@ export function questionsView(page: Page): TemplateResult {
   const { decision, question, answers } = page;
   const { situation, assumed, recommended } = decision;
   const closed = recommended ? allQuestions.filter(({ id }) => id !== 'kind' && id !== question?.id) : [];
-  // The node count is always listed, because the picture shows it. So is the CAP choice, if the kind has one.
+  // Always list the node count, because the diagram shows it. Also list the CAP choice if the use case has one.
   const listed = closed.filter(({ id }) =>
     id === 'partition'
       ? decision.capChoice

@@ -44,7 +44,10 @@ export function pointTowards(from: Point, to: Point, distance: number): Point {
 
 const maxLabelLength = 15;
 
-/** Node names without what all of them share: `shop@shop-0.shop.svc` and `shop@shop-1.shop.svc` become `shop-0` and `shop-1`. */
+/**
+ * Shortens long node names to a part that distinguishes them: `shop@shop-0.shop.svc` and `shop@shop-1.shop.svc` become `shop-0` and
+ * `shop-1`.
+ */
 export function shortNames(names: readonly string[]): readonly string[] {
   if (names.every(({ length }) => length <= maxLabelLength)) return names;
   const split = names.map((name) => ({ base: name.slice(0, Math.max(0, name.indexOf('@'))), host: name.slice(name.indexOf('@') + 1) }));

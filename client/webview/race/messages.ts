@@ -92,7 +92,7 @@ export interface ShownRace {
   readonly failure?: Failure;
   readonly outcome?: Outcome;
   readonly fix?: Fix;
-  /** True if there is no race file to save: the scenario is already a whole race in one, or is a two-node test. */
+  /** True if there is no race file to save: a race file already declares exactly this scenario, or it is a two-node test. */
   readonly isSaved: boolean;
   /** Set if the scenario is not a race, but a test whose steps ran on two nodes. */
   readonly isTwoNodes?: true;

@@ -26,7 +26,7 @@ export function clickLink(event: Event, controls: Controls): void {
   setLink(controls, a, b, wasOpen, oneWay ? !wasOpen && !isBlocked(frame, b, a) : wasOpen);
 }
 
-/** Adds the steps after which a→b is blocked if `forward`, and b→a if `backward`. */
+/** Adds steps that set the link's state: `forward` blocks a→b, and `backward` blocks b→a. */
 function setLink({ at, add, frame }: Controls, a: NodeName, b: NodeName, forward: boolean, backward: boolean): void {
   const heal: Step = { at, do: 'heal', link: [a, b] };
   if (forward === backward) add(forward ? { at, do: 'cut', link: [a, b] } : heal);

@@ -22,7 +22,7 @@ import { type Controls, clickLink, clocksTable, linksTable, nodesTable } from '.
 
 const frameDurationMs = 700;
 
-/** The default playback position. By then all nodes have detected the partition, and clients on both sides have sent requests. */
+/** The default playback position. In the default partition, the nodes have detected the cut by then, and both sides have sent requests. */
 const defaultPositionMs = 4750;
 
 interface Page extends Controls {
@@ -238,7 +238,7 @@ function timeline({ scenario, trace, at, look }: Page): TemplateResult {
   </div>`;
 }
 
-/** As many as fit beside the diagram. */
+/** The number of requests that fit beside the diagram. */
 const maxListedRequests = 6;
 
 /** Lists the last client requests and their replies, numbered as in the timeline. */

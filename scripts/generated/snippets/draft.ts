@@ -6,7 +6,7 @@ export interface Draft {
   readonly description: string;
   /** Hex packages that the code calls. */
   readonly needs: readonly string[];
-  /** Elixir with named tab stops: see `bodyOf`. Configuration starts with `import Config`, which is not inserted. */
+  /** Elixir with named tab stops: see `snippetBodyOf`. Configuration starts with `import Config`, which is not inserted. */
   readonly code: string;
   /** Set for code that belongs only in migrations or in tests. */
   readonly folder?: 'migrations' | 'test';

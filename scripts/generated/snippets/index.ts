@@ -36,7 +36,7 @@ function snippetOf({ prefix, title, description, needs, code, folder }: Draft): 
   return { ...snippet, exclude: ['**/config/*.exs', 'mix.exs'] };
 }
 
-/** The reverse of `parseSnippets`. */
+/** Serialises the snippets as a `.code-snippets` file, which `parseSnippets` reads back. */
 export function snippetsFile(snippets: Snippets): string {
   return JSON.stringify(Object.fromEntries(Object.values(snippets).map(({ prefix, title, ...entry }) => [`${prefix}: ${title}`, entry])));
 }

@@ -111,7 +111,7 @@ function prefixOf(file: string): string {
     .replace(/(^|-)(\w+)-\2$/, '$1$2');
 }
 
-/** The first sentence of a module's documentation, or of the comment above a setting. */
+/** Returns a template's one-sentence description: from a migration's title, a test's name, a config file's comment or the `@moduledoc`. */
 function summaryOf(file: string, text: string): string {
   if (/migration\.exs$/.test(file)) return `${titles[prefixOf(file)] ?? 'Tables'}, as an Ecto migration.`;
   const [, test] = /^ {2}test "(.*)"/m.exec(text) ?? [];

@@ -1,4 +1,4 @@
-/** Hides the findings of the baseline from squiggles, hovers and fixes. A review and an investigation still see them. */
+/** Hides the baseline's findings from diagnostics, hovers and code actions. Reviews and investigations still include them. */
 import { matchBaseline } from '../../../core/workspace/baseline';
 import type { LintedFile } from '../../../core/workspace/linting';
 

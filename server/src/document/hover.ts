@@ -22,7 +22,7 @@ export interface FindingEdits {
   hrefOf(title: string): string | undefined;
 }
 
-/** Why a finding of the rule matters. Its message is not repeated: editors show it beside the hover. */
+/** Returns a finding's hover: why it matters, its edits, and a link to the rule. Omits the message, which editors already show. */
 export function findingText(rule: Rule, explain: Link, findingEdits?: FindingEdits): string {
   return [reasonOf(pageOf(rule)), ...(findingEdits ? editParagraphs(findingEdits) : []), linkText(explain)].join('\n\n');
 }

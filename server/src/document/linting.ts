@@ -43,7 +43,10 @@ export interface Linting {
    */
   linterAt(uri: string, complete?: boolean): Promise<LintText | undefined>;
   documentSettingsOf(uri: string): Promise<DocumentSettings>;
-  /** The syntax error or the limit that keeps a text from being checked in full. */
+  /**
+   * Returns the syntax error or exceeded limit, if any, that prevents a full check of the text. Undefined for a text too large to lint at
+   * all.
+   */
   problemOf(settings: FileSettings, text: string): FileStatus['problem'];
 }
 

@@ -60,7 +60,7 @@ export function toRange(lines: Lines, range: Range): LspRange {
   return { start: toPosition(lines, range.start), end: toPosition(lines, range.end) };
 }
 
-/** Converts a position to an offset, clamped to the end of the line or text. */
+/** Converts a position to an offset, clamped to the start of the next line or the end of the text. */
 export function toOffset({ text, starts }: Lines, { line, character }: Position): number {
   const start = starts[line];
   if (start === undefined) return text.length;

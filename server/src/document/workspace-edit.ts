@@ -31,7 +31,7 @@ function needsPreview({ kind, edits = [] }: Action, text: string): boolean {
   );
 }
 
-/** Only `active` gets snippet edits: the protocol allows them in one document. */
+/** Only the document with the URI `active` gets snippet edits, because the protocol allows them in just one document. */
 export function toWorkspaceEdit(action: Action, files: readonly FileEdit[], active: string, support: ClientSupport): WorkspaceEdit {
   const plain = ({ text = '', edits }: FileEdit): TextEdit[] => {
     const lines = linesOf(text);

@@ -1,4 +1,4 @@
-/** Files that only the client can read: in a browser all of them, elsewhere those of virtual workspaces. */
+/** Accesses files through the client. Used for all files in a browser, and for virtual workspaces under Node. */
 import type { Connection } from 'vscode-languageserver';
 import type { Entry, FileSystem, MissingEntry } from '../../../core/workspace/files';
 import { folderOf, nameOf } from '../../../core/workspace/places';

@@ -17,9 +17,9 @@ export interface WorkspaceFiles {
   scope(): Promise<Settings['workspaceDiagnostics']>;
   /** Sets the scope to `all` for the rest of the session, overriding the settings. */
   askForAll(): void;
-  /** The Elixir files and manifests of every folder, or of every project that has an open file. */
+  /** Finds the Elixir files and deployment manifests in `scope()`: in all folders, in the projects with an open file, or nowhere. */
   find(isCancelled: () => boolean): Promise<FoundFiles>;
-  /** The Elixir files and manifests below these folders, each once, as many as the settings allow. */
+  /** Finds the distinct Elixir files and deployment manifests below these folders, up to `netsplit.maxFiles`. */
   findBelow(roots: readonly string[], isCancelled: () => boolean): Promise<FoundFiles>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * *Run this on real nodes*: generates a drill file that reproduces a finding. Parts that cannot be inferred from the code become `raise
- * "TODO: …"`.
+ * *Run this on real nodes*: generates a drill file that tries to reproduce a finding. Parts that cannot be inferred from the code become
+ * TODO placeholders.
  */
 import type { Code } from '../../../core/analysis/summaries/project-code';
 import { definitionOf } from '../../../core/analysis/values/data-flow';

@@ -1,4 +1,7 @@
-/** Builds an Elixir expression that is true only on the leader, from one of the project's public functions. */
+/**
+ * Builds an Elixir expression that tests whether a node is the leader. Guesses it from the names and return values of the project's public
+ * functions.
+ */
 import type { Code } from '../../../core/analysis/summaries/project-code';
 import { callsIn, type FileFacts, type FunctionDef, type ModuleDef } from '../../../core/elixir/facts';
 import type { Expr } from '../../../core/elixir/ir';

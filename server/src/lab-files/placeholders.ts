@@ -7,7 +7,7 @@ export const todo = (what: string): string => `raise(${elixirString(`TODO: ${wha
 /** Whether the module name is a literal alias. False if a macro computes it. */
 export const isAlias = (module: string): boolean => /^[A-Z][\w.]*$/.test(module);
 
-/** The comment at the top of the file, and its version. */
+/** Returns the file's opening comment and its `version` line. */
 export function fileHeaderLines(rule: string, command: 'race' | 'drill', lines: readonly string[]): readonly string[] {
   const next = lines.some((line) => line.includes('raise("TODO')) ? 'Replace each TODO, then run it' : 'Run it';
   return [

@@ -117,7 +117,7 @@ const literalKinds: ReadonlySet<Expr['kind']> = new Set(['atom', 'integer', 'flo
 
 const isLiteral = (pattern: Expr): boolean => [...descendants(pattern)].every(({ kind }) => literalKinds.has(kind));
 
-/** The named ETS table that the clause writes to. */
+/** Returns the table of the clause's first ETS write as Elixir source, or undefined unless it is an atom or alias. */
 function tableOf(file: FileFacts, holder: FunctionClause): string | undefined {
   const [argument] = callsTo(file, [':ets.insert', ':ets.update_element', ':ets.delete_all_objects'], holder)[0]?.args ?? [];
   const table = argument?.kind === 'attribute' ? holder.def.module.attributes.get(argument.name)?.at(-1) : argument;

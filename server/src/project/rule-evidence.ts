@@ -13,7 +13,7 @@ import { placeOf } from '../protocol/uris';
 export interface EvidenceOptions {
   /** The session's linting options. Only its `rules` can be requested. */
   readonly linting: Omit<LintingOptions, 'onLate' | 'named'>;
-  /** The Elixir files of these folders, as URIs. */
+  /** Lists the Elixir files and deployment manifests below these folders, as URIs. */
   filesBelow(folders: readonly string[], isCancelled: () => boolean): Promise<{ readonly uris: readonly string[] }>;
 }
 
