@@ -13,10 +13,7 @@ const otherElixirExtensions = [
 /** Copies versions, settings and the state of the server as Markdown. */
 export async function copyDebugInfo(context: ExtensionContext, client: BaseLanguageClient): Promise<void> {
   const { name, version: ownVersion } = context.extension.packageJSON as { readonly name: string; readonly version: string };
-  // Omit `learnings`, a private path, and `env`, which may hold passwords.
-  const settings = JSON.stringify(workspace.getConfiguration('netsplit'), (key, value) =>
-    key === 'learnings' || key === 'env' ? undefined : value,
-  );
+  const settings = JSON.stringify(workspace.getConfiguration('netsplit'), withoutPrivateValues);
   const findings = languages.getDiagnostics().map(([, diagnostics]) => diagnostics.filter(({ source }) => source === 'netsplit').length);
   const found = findings.filter((count) => count > 0);
   const lines = [
@@ -30,6 +27,12 @@ export async function copyDebugInfo(context: ExtensionContext, client: BaseLangu
   ];
   await env.clipboard.writeText(`${lines.map((line) => `- ${line}`).join('\n')}\n`);
   void window.showInformationMessage('Debug information copied to the clipboard.');
+}
+
+/** Omits `learnings`, a path, and `env`, which may hold passwords. Lists hold hosts, paths and names, so only their length is shown. */
+function withoutPrivateValues(key: string, value: unknown): unknown {
+  if (key === 'learnings' || key === 'env') return undefined;
+  return Array.isArray(value) && value.length > 0 ? `${value.length} hidden` : value;
 }
 
 function stateName(state: State): string {

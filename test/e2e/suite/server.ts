@@ -45,15 +45,18 @@ suite('Server', () => {
     const { document } = await open(file, votes);
     await untilFindings(document.uri, votesFindings);
     await workspace.getConfiguration('netsplit').update('learnings.path', 'secret/learnings.md', ConfigurationTarget.Workspace);
+    await workspace.getConfiguration('netsplit').update('race.ignore', ['secret_table'], ConfigurationTarget.Workspace);
     try {
       await commands.executeCommand('netsplit.copyDebugInfo');
       const text = await env.clipboard.readText();
       assert.match(text, /^- netsplit \d+\.\d+\.\d+$/m);
       assert.match(text, /^- server: running$/m);
       assert.match(text, /^- settings: .*"maxFiles":20000/m);
+      assert.match(text, /"ignore":"1 hidden"/);
       assert.doesNotMatch(text, /secret|votes|inventory/);
     } finally {
       await workspace.getConfiguration('netsplit').update('learnings.path', undefined, ConfigurationTarget.Workspace);
+      await workspace.getConfiguration('netsplit').update('race.ignore', undefined, ConfigurationTarget.Workspace);
     }
   });
 
