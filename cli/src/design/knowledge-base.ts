@@ -40,7 +40,7 @@ export function knowledgeBaseOf(parsed: ParsedArguments, host: Host): KnowledgeB
   try {
     checkWritable(file, host.cwd);
   } catch (error) {
-    throw new Failure(`\`${shown}\` cannot be written: ${reasonOf(error)}.`);
+    throw new Failure(`\`${shown}\` cannot be written: ${reasonOf(error)}. Nothing was written.`);
   }
   return {
     file,
