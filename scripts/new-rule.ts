@@ -6,7 +6,7 @@ import path from 'node:path';
 import { pageMarker } from '../core/lint/pages/read';
 import { root } from './root';
 
-const usage = 'Usage: npm run new-rule ID [FAMILY], for example: npm run new-rule rpc-infinite-timeout rpc';
+const usage = 'Usage: npm run new-rule ID [FAMILY], for example: npm run new-rule rpc-my-rule rpc';
 const folder = path.join(root, 'core/rules');
 
 const [id = '', family = id.split('-')[0] ?? ''] = process.argv.slice(2);
@@ -79,7 +79,7 @@ What to write instead, and what the quick fix does.
 ## What is reported
 
 What the analysis sees and misses, and when the finding does not matter.
-${isLab ? '\n## Why there is no quick fix\n\nThe run shows the failure, but not which remedy fits.\n' : ''}
+${isLab ? '\n## Why there is no quick fix\n\nThe run shows the failure, but not which fix fits.\n' : ''}
 ## References
 
 - <https://www.erlang.org/doc/>
@@ -101,7 +101,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, functions)) {
-      yield { range: call.callee, message: 'The defect: its consequence. The remedy.' };
+      yield { range: call.callee, message: 'The defect: its consequence. What to do.' };
     }
   },
 } satisfies Rule;
