@@ -1,4 +1,4 @@
-/** The entry of `dist/lab.js`, which only commands that run the user's application load: see `cli/src/lab/load.ts`. */
+/** The entry point of `dist/lab.js`. Lab commands load this bundle on demand: see `cli/src/lab/load.ts`. */
 
 export { drill, drillMixEnv } from './drill/drill';
 export { drillFileOf } from './drill/drill-file';

@@ -45,7 +45,7 @@ export interface LabOptions {
   readonly copies?: readonly string[] | undefined;
   /** `--offline`: every node is behind the fence. */
   readonly offline?: boolean | undefined;
-  /** A git ref, whose code runs in place of the working tree's. */
+  /** A git ref to run instead of the working tree. */
   readonly at?: string | undefined;
 }
 
@@ -148,7 +148,10 @@ function checkNodeNames(names: readonly string[]): void {
 export class Lab {
   readonly #cookie = randomBytes(24).toString('hex');
   readonly #nodes: LabNode[] = [];
-  /** Resolves when the scratch databases are migrated. Until then only `boot` and `mixTest` may be called, which wait for it. */
+  /**
+   * Resolves when the scratch databases are migrated. `boot` and `mixTest` wait for this. Other members that need the databases throw until
+   * then.
+   */
   readonly isolated: Promise<void>;
   /** The fence around the nodes that `boot` starts. `undefined` unless the lab is offline. */
   readonly fence: Fence | undefined;
@@ -222,7 +225,7 @@ export class Lab {
     return this.isolation.addMigration(file, text);
   }
 
-  /** A lab of the same build with its own cookie, nodes and scratch databases. It closes with this one. */
+  /** Creates another lab for the same build, with its own cookie, nodes and scratch databases. Closing this lab also closes the twin. */
   twin(): Lab {
     // Share the initial rows: a migration may generate random ids that the application reads at startup.
     const twin = new Lab(
@@ -236,7 +239,7 @@ export class Lab {
     return twin;
   }
 
-  /** Compiles the version at a git ref, and migrates scratch databases with it. */
+  /** Compiles the version at a git ref, and creates scratch databases from that version's migrations. Cached by ref. */
   previous(ref: string): Promise<PreviousVersion> {
     const previous = this.#previous.get(ref) ?? this.#openPrevious(ref).catch((error) => Promise.reject(diskError(error)));
     this.#previous.set(ref, previous);
@@ -404,7 +407,7 @@ export class Lab {
       void vm.exited.then(resolve);
     }).finally(() => vm.stop());
     run.signal.throwIfAborted();
-    // A recorded call may read a file that its test wrote.
+    // Sync the nodes' files with the mirror: a recorded call may read a file that its test wrote.
     const updates = this.#workingCopies.map((copy) => copy.update(run, project));
     this.#copying = Promise.allSettled(updates);
     await Promise.all(updates).catch((error) => Promise.reject(diskError(error)));

@@ -1,4 +1,4 @@
-/** Writes Elixir source for race files and drill files. What the user typed stays as it is. */
+/** Formats the clauses of race and drill files. The user's code is only trimmed and indented. */
 import { elixirString } from '../core/text/elixir';
 
 /**

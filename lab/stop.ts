@@ -11,7 +11,7 @@ export class OutOfTime extends Error {
 
 export const interrupted: Stop = { why: 'interrupted', message: 'the run was interrupted.' };
 
-/** Undefined if `error` is neither the user's interruption nor the end of the time budget. */
+/** Returns the `Stop` for an aborted `signal` or an `OutOfTime` error, otherwise `undefined`. */
 export function stopOf(error: unknown, signal: AbortSignal | undefined): Stop | undefined {
   if (signal?.aborted) return interrupted;
   return error instanceof OutOfTime ? { why: 'time-budget', message: error.message } : undefined;

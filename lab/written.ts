@@ -29,7 +29,7 @@ export type ParseResult<Block> =
   | { readonly prelude: ParsedSource; readonly blocks: readonly Block[] }
   | { readonly error: string; readonly line: number };
 
-/** Called for a file that looks like a race or drill file but has the wrong extension. */
+/** Called for a file that may be a misnamed race or drill file, such as an `.exs` file that is not a test. */
 export type OnMisnamed = (file: string) => void;
 
 /** The files in and below `test/netsplit`, also of the children of an umbrella. */

@@ -22,12 +22,12 @@ export interface ScratchAdapter {
   readonly tables: readonly Table[];
   readonly created: readonly CreatedObject[];
   /**
-   * Assigns an id range to each table that the migrations created, or to each table added since, starting at range number `first`. Returns
-   * the number of the next free range.
+   * Assigns id ranges, starting at range number `first`, to the movable sequences of either the migrated tables or those added since.
+   * Returns the number of the next free range.
    */
   moveIds(which: 'migrated' | 'added', first: number): Promise<number>;
   snapshot(): Promise<string>;
-  /** Returns whether a type was dropped. */
+  /** Returns whether a type or an extension was dropped. */
   restore(snapshot: string): Promise<boolean>;
   /** Returns `snapshot` plus the added schema objects and the migration versions of the snapshot `extended`. */
   withSchemaOf(snapshot: string, extended: string): string;

@@ -6,7 +6,7 @@ export class ScratchDatabases implements Database {
   initial: Snapshot = {};
   /** The number of id ranges assigned to tables that the migrations created. */
   #ranges = 0;
-  /** The state after the last `extend`. */
+  /** The state after the last migration that `extend` ran or reverted. */
   #extended: Snapshot = {};
 
   private constructor(

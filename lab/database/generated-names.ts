@@ -1,7 +1,7 @@
 /** Normalizes the names of schemas and tables that a scenario creates, so that its runs compare equal even if a tenant's name is random. */
 import type { CreatedObject } from './database';
 
-/** Renames the schemas and tables in the name of a table or the label of a step. */
+/** Renames the schemas and tables that occur in a table name or a step label. */
 export type Rename = (text: string) => string;
 
 const objectName = ({ schema, table }: CreatedObject) => table ?? schema;

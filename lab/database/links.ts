@@ -32,7 +32,7 @@ export class DatabaseLinks {
     const server = `${host}:${port}`;
     this.#relay.route(server, port === 0 ? { path: host } : { host, port, autoSelectFamily: true });
     if (port !== 0) return { host: '127.0.0.1', port: await this.#relay.port(label, server) };
-    // Relay a Unix socket through a Unix socket: the server trusts the connecting user, and a TCP port would be open to every local user.
+    // Use a Unix socket to relay to one: the server trusts the connecting user, and a TCP port would be open to every local user.
     return { host: await this.#relay.socket(label, server, () => path.join(this.run.temporaryDirectory(), 'database')), port };
   }
 

@@ -63,7 +63,7 @@ function flagValues(words: CommandWords, ...flags: readonly string[]): readonly 
 
 const setupAliases = ['ecto.setup', 'setup', 'ecto.reset'];
 
-/** `isFirst` means that no other Repo has migrated this Repo's database yet. */
+/** Plans the structure load and migration steps of a Repo. `isFirst` means that no other Repo has migrated its database yet. */
 export function planMigrations(repo: Repo, { projects, directories }: Aliases, mixEnv: string, isFirst: boolean): MigrationPlan {
   const directoryOf = (application: string | null | undefined) =>
     application && Object.hasOwn(directories, application) ? (directories[application] ?? '.') : '.';
@@ -85,8 +85,8 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
         const paths = flagValues(words, '--migrations-path').map((file) => path.normalize(`${located(file)}/.`));
         return { paths: paths.length > 0 ? paths : standard.paths, prefix: flagValues(words, '--prefix').at(-1) ?? null };
       });
-    // An alias outside `preferred` may migrate only data or tenants. Use it only if it creates the database or includes the default
-    // migrations.
+    // An alias outside `preferred` may migrate only data or tenants. Use it only if it is `ecto.migrate` itself, creates the database, or
+    // runs the default migrations together with others.
     const isWhole = (name: string) =>
       name === 'ecto.migrate' ||
       runs(name, 'ecto.create').length > 0 ||

@@ -1,4 +1,4 @@
-/** Child processes that cannot outlive this one, even after `kill -9`. */
+/** Starts child processes that are killed when this process ends, even by `kill -9`. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { stripVTControlCharacters } from 'node:util';
 

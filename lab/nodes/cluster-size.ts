@@ -1,4 +1,4 @@
-/** `CLUSTER_SIZE`, from which the templates for elections and quorums read the number of nodes. The lab sets it unless the user has. */
+/** Sets `CLUSTER_SIZE` unless the user has. Netsplit's election and quorum templates read the number of nodes from this variable. */
 import type { Project } from './project';
 import { request } from './protocol';
 import type { Run } from './run';
@@ -12,7 +12,10 @@ export const clusterSizeOf = (run: Run, nodes: number): string => run.env.CLUSTE
 /** Updates `CLUSTER_SIZE` in a running VM that joins another cluster. */
 export const setClusterSize = (run: Run, vm: Vm, nodes: number): Promise<null> => vm.call(putSize, { size: clusterSizeOf(run, nodes) });
 
-/** Adds a note to the report if the project reads `CLUSTER_SIZE`: a pass does not hold for a deployment that lacks the variable. */
+/**
+ * Notes in the report that the lab set `CLUSTER_SIZE`, if the project mentions it: a pass does not hold for a deployment that lacks the
+ * variable.
+ */
 export function noticeClusterSize(run: Run, project: Project): void {
   if (!run.env.CLUSTER_SIZE && /["']CLUSTER_SIZE["']/.test(sourcesOf(project)))
     run.notice('The lab sets CLUSTER_SIZE to the number of nodes in each cluster. Set it in your deployment too.');

@@ -1,4 +1,4 @@
-/** Run directories and lock files, each owned by a process. Those left by a dead process are removed. */
+/** File helpers, run directories and lock files. Directories and locks left by a dead process are removed. */
 import { createHash } from 'node:crypto';
 import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { hostname, uptime } from 'node:os';
@@ -85,7 +85,7 @@ function isHeld(holder: string, sinceMs: number): boolean {
   return present === undefined ? sinceMs > Date.now() - (uptime() + 1) * 1000 : present === start;
 }
 
-/** Takes the lock `file` unless a live run holds it. Removing the file releases it. */
+/** Tries to take the lock `file`, replacing it if it is stale, and returns whether that succeeded. Remove the file to release the lock. */
 export function tryLock(file: string): boolean {
   const start = processStartToken(process.pid);
   try {

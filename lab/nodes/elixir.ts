@@ -1,4 +1,4 @@
-/** Which Elixir and Erlang/OTP the user's project runs on. */
+/** Detects the Elixir and Erlang/OTP installation that the user's project runs on. */
 import { accessSync, constants, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { excerpt, LabError } from '../error';

@@ -1,7 +1,7 @@
-/** Turns the errors of an application that does not boot into a cause and advice. */
+/** Turns configuration, startup and disk errors into messages with a cause and advice. */
 import { excerpt, LabError } from '../error';
 
-/** Recognises the message of `System.fetch_env!/1`, and the one that Phoenix generates in `runtime.exs`. */
+/** Returns advice if the output reports a missing environment variable, as `System.fetch_env!/1` and Phoenix's `runtime.exs` do. */
 export function missingVariable(output: string): string | undefined {
   const [, fetched, missing] = /could not fetch environment variable "(\w+)"|variable (\w+) is (?:missing|not set)/.exec(output) ?? [];
   const name = fetched ?? missing;
@@ -15,7 +15,7 @@ export function configurationError(reason: string): LabError {
 
 export const isPortTaken = (output: string) => /eaddrinuse|already in use/.test(output);
 
-/** `isAlone`: the application runs on no other node. */
+/** Explains a failed application start. `isAlone` selects the advice for a single node, rather than for a conflict between nodes. */
 export function startError(reason: string, log: string, node: string, isAlone: boolean, mixEnv: string): LabError {
   const explain = () => {
     if (isPortTaken(reason + log))

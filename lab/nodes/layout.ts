@@ -45,7 +45,7 @@ export function layoutOf(mirror: Mirror, root: string, build: string, repository
   const git = repository && path.join(repository, '.git');
   const roots = [...listing.roots, ...(git && existsSync(tree + git) ? [git] : [])];
   const real = foreign.filter((directory) => !roots.some((each) => isWithin(directory, each)));
-  // Skip a repository that contains the home directory, such as one for dotfiles: it is not the project's.
+  // Do not guard a repository that contains the home directory, such as one for dotfiles: it is not the project's.
   const guarded = [...roots, ...(repository && !isWithin(repository, resolveSymlinks(homedir())) ? [repository] : [])];
   return { mirror: tree, directory: root, roots, guarded, lazy: [build, sources.deps, resolveSymlinks(sources.deps)], real };
 }

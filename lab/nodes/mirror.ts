@@ -46,7 +46,7 @@ export interface MirrorOptions {
   readonly signal: AbortSignal;
 }
 
-/** Use it only while holding the project's lock. */
+/** The cached copy of a project. Use an instance only while holding the project's lock. */
 export class Mirror {
   readonly tree: string;
   readonly #state: State;

@@ -48,7 +48,10 @@ export interface Identity {
   readonly members?: readonly string[];
 }
 
-/** The command for a VM in a working copy, by default a new one. Without `identity` the VM is not distributed. */
+/**
+ * Returns a working copy (`given`, or a new one), the command that starts a VM in it, and a function that loads the application. Without
+ * `identity` the VM is not distributed.
+ */
 export async function prepareVm(
   run: Run,
   project: Project,
@@ -84,7 +87,7 @@ export async function prepareVm(
     env: {
       ...run.env,
       ...variablesOf(layout, copy.tree),
-      // These can carry the name and the cookie of a real cluster.
+      // Unset these variables: they may hold the node name and cookie of a real cluster.
       ERL_FLAGS: undefined,
       ERL_AFLAGS: undefined,
       ERL_ZFLAGS: undefined,

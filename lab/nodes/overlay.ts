@@ -1,6 +1,6 @@
 /**
- * Another version of the project, stored as a diff against the user's files. It uses the same real paths, so its mirror also protects those
- * files.
+ * Another version of the project, stored as a diff against the user's files. Its entries use the same real paths, so access to those files
+ * is redirected to a copy in this version too.
  */
 import { isWithin, selfAndAncestors } from '../../host/paths';
 import type { Entry, Listing } from './listing';

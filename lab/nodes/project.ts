@@ -43,12 +43,12 @@ interface BuildDescription {
 }
 
 interface Location {
-  /** The directory of `mix.exs`; in an umbrella, of the outermost one. */
+  /** The directory of `mix.exs`, or the umbrella root for an umbrella child. */
   readonly root: string;
   /** `root` in the mirror. The paths in compiled code start with it. */
   readonly compiledIn: string;
   readonly mixEnv: string;
-  /** `MIX_BUILD_PATH` */
+  /** The lab's build directory in the mirror, passed as `MIX_BUILD_PATH`. */
   readonly build: string;
   readonly layout: Layout;
   readonly toolchain: Toolchain;
@@ -71,7 +71,7 @@ export interface Project extends BuildDescription, Location {
 export interface BuildVariant {
   readonly commit: string;
   readonly overlay: Overlay;
-  /** See `followUserBuild`. */
+  /** The dependencies that cannot be reused from the user's build, each with a cache key for its version. */
   readonly rebuilt: ReadonlyMap<string, string>;
   readonly layout: Pick<Layout, 'exported' | 'sibling'>;
   /** Runs after a successful compilation, and may patch the compiled modules. */
@@ -115,7 +115,10 @@ export function mixEnvOf(env: Environment, fallback: string): string {
   return mixEnv;
 }
 
-/** Runs a Mix task of the agent in the mirror. It starts in the user's directory, where a version manager selects the project's Elixir. */
+/**
+ * Returns the command that runs one of the agent's Mix tasks in the mirror. The process starts in the user's directory, where a version
+ * manager selects the project's Elixir.
+ */
 export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }: Location, args: readonly string[]): Command {
   return {
     program: 'elixir',

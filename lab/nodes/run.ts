@@ -17,7 +17,7 @@ export class Run {
   readonly #abort = new AbortController();
   readonly #stops = new Set<() => Promise<unknown>>();
   readonly #releases: (() => void)[] = [];
-  /** Aborted when the run fails or is interrupted. */
+  /** Aborted when the run ends, fails or is interrupted. */
   readonly signal: AbortSignal = this.#abort.signal;
 
   constructor(
@@ -36,7 +36,7 @@ export class Run {
     this.progress(text);
   }
 
-  /** Creates a `TMPDIR` for a node. The path is short enough for a Unix socket even if the user's `TMPDIR` is long. */
+  /** Creates a `TMPDIR` for a node. If the path would be too long for a Unix socket, tries a directory under `/tmp` instead. */
   temporaryDirectory(): string {
     const name = (this.#temporaries++).toString(36);
     const isShort = Buffer.byteLength(path.join(this.directory, name)) <= maxTemporaryPath;

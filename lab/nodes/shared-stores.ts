@@ -30,7 +30,7 @@ export function sharedStoreOf(project: Project, env: Environment, hasScratch: bo
   );
 }
 
-/** The known libraries among the dependencies. */
+/** Returns the known libraries among the dependencies, except those whose `waitsOnlyWith` pattern does not match `sources`. */
 export function packagesOf({ dependencies }: Project, sources: string): (NonNullable<ReturnType<typeof packageOf>> & { name: string })[] {
   return dependencies.flatMap((ebin) => {
     const name = path.basename(path.dirname(ebin));

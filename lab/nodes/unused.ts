@@ -13,7 +13,7 @@ export function removeUnusedBuilds(builds: string, wanted: string): void {
     try {
       if (home !== wanted && isUnused(home) && tryLock(path.join(home, 'lock'))) remove(home);
     } catch {
-      // Another run is creating or removing it.
+      // Another run may be creating or removing this build.
     }
   }
 }

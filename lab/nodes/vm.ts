@@ -34,7 +34,7 @@ type Message =
 /** `erl` flags that disable busy waiting: an idle scheduler that spins takes CPU from the other VMs. */
 export const noBusyWaitFlags = '+sbwt none +sbwtdcpu none +sbwtdio none';
 
-/** Long enough to drop a database. */
+/** How long a halting VM gets before it is killed. Allows time to drop a database. */
 const stopTimeoutMs = 15_000;
 
 export class Vm {
@@ -109,7 +109,7 @@ export class Vm {
     for (const { reject } of this.#pending.values()) reject(this.#failure);
   }
 
-  /** Only the VM gets the signal: the watchdog in its group must never be stopped. */
+  /** Signals only the VM, not its process group: the watchdog in that group must keep running. */
   signal(name: 'SIGSTOP' | 'SIGCONT' | 'SIGTERM' | 'SIGKILL'): void {
     this.#child.process.kill(name);
   }

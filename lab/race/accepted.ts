@@ -5,8 +5,8 @@ import type { Scenario } from './scenario';
 import { judgeSuccesses } from './two-successes';
 
 /**
- * Pairs recorded from tests accept these kinds by default: the user did not choose them, and most such failures are a double delete or a
- * unique index doing its job.
+ * Returns the scenario's `accept`, or the default. Recorded pairs accept three kinds by default: the user did not choose those pairs, and
+ * most such failures are a double delete or a unique index doing its job.
  */
 function acceptedKinds({ accept, a }: Pick<Scenario, 'accept' | 'a'>): readonly FailureKind[] {
   return accept ?? (a.kind === 'recorded' ? ['hangs', 'raises', 'answers'] : []);
@@ -43,8 +43,8 @@ const retryableErrorPattern = /stale|serializ|lock_not_available|lock_timeout|qu
 const mockErrorPattern = /UnexpectedCall|\b(?:mock|stub)s?\b/i;
 
 /**
- * Whether a call raises and its valid request is lost, as when two new rows get the same slug. A double delete or double submit does not
- * count: a serial order also keeps only one call's rows.
+ * Whether a call raises and its valid request is lost, as when two new rows get the same slug. False for retryable or mock errors, with an
+ * explicit `accept`, and for a double delete or submit, where a serial order also keeps only one call's rows.
  */
 function failsValidRequest({ accept }: Calls, { losesRequest, run }: FailedVerdict): boolean {
   const exceptions = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [`${answer.raised} ${answer.message}`] : []));

@@ -5,7 +5,7 @@ import type { Vm } from '../nodes/vm';
 
 const watch = request<{ repo: string }, null>('Netsplit.Changes', 'watch');
 
-/** Call it before the application starts in that VM. A second call changes nothing. */
+/** Installs the triggers that report changes. Idempotent. Call it before the application starts in the VM. */
 export async function watchChanges(vm: Pick<Vm, 'call'>, { database }: Lab): Promise<void> {
   // SQLite reports changes without these triggers.
   if (database?.isEmbedded) return;

@@ -1,4 +1,4 @@
-/** Reads the `WHERE` of a query as Ecto writes it. */
+/** Parses SQL queries that Ecto generates, for their `WHERE` conditions and whether they expect several rows. */
 import type { Condition } from '../../core/text/race-evidence';
 
 const sqlTokenPattern = /'(?:[^']|'')*'|(?:"[^"]*"|\w+)(?:\.(?:"[^"]*"|\w+))*|\$\d+|::|[<>!=]+|\S/g;

@@ -1,4 +1,4 @@
-/** Finds the source locations at which the two calls of a failing run conflict, for the front end to compare with the code. */
+/** Finds the source locations at which the two calls of a failing run conflict. */
 import type { Run, Step } from '../history/race';
 import type { Change } from '../oracles/race/changes';
 import { type StaleRead, touchSameState } from './culprit';

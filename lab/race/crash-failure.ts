@@ -17,7 +17,7 @@ import { isOperation } from './search';
 
 type RedactSecrets = (text: string) => string;
 
-/** In `scenario`, both sides are the same call: `a` is killed and `b` is its retry. */
+/** Builds the failure report. Both sides of `scenario` are the same call: `a` is killed and `b` is its retry. */
 export function describeCrash(damaged: RetryFailure, harm: Harm, scenario: Scenario, name: string): RaceFailure {
   const { run, whole } = damaged;
   const { damage, severity, weight } = harm;

@@ -1,4 +1,7 @@
-/** Kills a call after each durable step, runs it again, and keeps the worst failure that a replay confirms. */
+/**
+ * Kills a call after its durable steps (commits, autocommitted writes and external effects), retries it, and keeps the worst failure that a
+ * replay confirms.
+ */
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import { effectKindOf, effectNoun } from '../history/effects';
 import type { NodeCount, Run, Side } from '../history/race';
@@ -17,7 +20,10 @@ const confirmationReplays = 2;
 
 const stepsOf = ({ steps }: Run, side: Side) => steps.filter((step) => step.side === side);
 
-/** A job needs only one durable step, since it can die before it is acknowledged. */
+/**
+ * Whether the call returned and had at least two durable steps. A job with attempts left needs only one, since it can die before it is
+ * acknowledged. A job's last attempt is never crashed.
+ */
 function canBeCrashed(run: Run, side: Side): boolean {
   const job = run.jobs?.[side];
   return job !== 'last' && 'value' in (run.answers[side] ?? {}) && durableSteps(stepsOf(run, side)).length >= (job ? 1 : 2);
@@ -108,9 +114,9 @@ export class CrashChecker {
   }
 
   /**
-   * Collects uninterrupted reference runs: the call alone on each side, and twice in a row. All must begin with the same durable steps. If
-   * not, it tries again with restarts and then on one node, since leftover or node-local memory may be the cause. Returns `undefined` if
-   * there is nothing to crash.
+   * Collects uninterrupted reference runs: the call alone on each side, and twice in a row. The first call of each must have the same
+   * durable steps. If not, retries with restarts and then on one node, since leftover or node-local memory may be the cause. Returns
+   * `undefined` if there is nothing to crash.
    */
   async #wholeRuns(scenario: Scenario, stage: Stage): Promise<{ trials: Trials; once: Run; twice: Run } | undefined> {
     const { nodes: allowed = [2, 1], optional = false } = scenario;

@@ -53,7 +53,7 @@ export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead 
   const ownLater = (step: Step) => later(step).filter(({ side }) => side === step.side);
   const writeAfter = (step: Step) => ownLater(step).find(isWrite) ?? ownLater(step).find(mayWrite);
   const isInTransaction = (step: Step) => ownLater(step).some(endsTransaction);
-  // Outside a transaction, a row lock ends with its statement.
+  // A locking query outside a transaction counts as a plain read: its row lock ends with the statement.
   const isRead = (step: Step) => step.effect === 'read' || (step.effect === 'lock' && !!step.tables?.length && !isInTransaction(step));
   const isOvertaken = (read: Step) =>
     steps.some((other) => {
@@ -69,7 +69,7 @@ export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead 
     return step.label.startsWith('DELETE') && next?.label.startsWith('INSERT') === true && touchSameState(step, next);
   };
 
-  // A transaction that reads back what it has written holds the lock on it.
+  // Whether a transaction reads state that it has already written, and so has locked.
   const readsBack = (read: Step) =>
     isInTransaction(read) &&
     steps.some((step) => {

@@ -13,14 +13,14 @@ export interface RacePace {
 
 const mean = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0) / Math.max(1, numbers.length);
 
-/** Scenarios from tests run shortest first, so use the mean of the recent durations if it exceeds the overall mean. */
+/** Estimates the next scenario's duration. Long scenarios tend to run last, so the recent mean is used if it exceeds the overall mean. */
 function typicalDuration(durations: readonly number[]): number {
   return Math.max(mean(durations), mean(durations.slice(-Math.max(3, Math.ceil(durations.length / 4)))));
 }
 
 export function timeLeft({ durations, elapsedMs, runs, queued, waiting }: RacePace): number {
   const usual = typicalDuration(durations);
-  // The search finds further schedules as it goes, so a scenario with none in its queue is not about to end.
+  // Assume that at least an eighth of the elapsed time remains: the search may find more schedules even if its queue is empty.
   const here = Math.max((elapsedMs / Math.max(1, runs)) * queued, usual - elapsedMs, elapsedMs / 8);
   return here + waiting * Math.max(usual, typicalDuration([...durations, elapsedMs + here]));
 }

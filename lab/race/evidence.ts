@@ -71,7 +71,7 @@ function stepEvidence(step: Step, isBlamed: boolean): readonly ObservedStep[] {
 /** Strips the `Repo:` prefix that table names have when there are several databases. SQL statements do not use it. */
 const stripRepoPrefix = (name: string): string => name.slice(name.indexOf(':') + 1);
 
-/** The first of `runs` is the one that failed. */
+/** Describes the tables that the calls access, and those that their foreign keys refer to. `runs[0]` must be the failing run. */
 function tablesOf(calls: readonly ObservedCall[], runs: readonly Run[], subject: EvidenceContext): Evidence['tables'] {
   const all = subject.tables();
   const named = all.filter(({ name }) => calls.some(({ steps }) => steps.some(({ tables }) => tables.includes(stripRepoPrefix(name)))));

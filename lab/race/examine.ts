@@ -91,8 +91,8 @@ export class Examination {
   async #examine(): Promise<void> {
     const { nodes = [2, 1], optional, requiresWrite } = this.scenario;
     const main = nodes.includes(2) ? 2 : 1;
-    // Recorded calls need no restarts, as their tests had none. They are judged by rows, and two nodes share no memory, so pause at local
-    // state only on one node.
+    // Start without restarts for recorded calls, as their tests had none. Pause at in-memory operations only if both calls run on one node:
+    // they are judged by rows, and two nodes share no memory.
     if (optional) [this.#trials.localPauses, this.#trials.keepsMemory] = [main === 1, true];
     if (requiresWrite) await this.#checkWrites(main);
     let serial = await this.#serial(main);
@@ -181,7 +181,7 @@ export class Examination {
     return accepted;
   }
 
-  /** Returns whether two nodes behave as one does. */
+  /** Compares the serial runs on two nodes with those on one. Returns false if it reports a confirmed, unaccepted difference. */
   async #compareNodes(): Promise<boolean> {
     const suspicion = nodesAgree(this.#trials.history);
     if (suspicion.status !== 'fail' || this.#isAccepted(suspicion)) return true;
@@ -229,7 +229,7 @@ export class Examination {
     return this.#worst !== undefined && !isHarmless(this.#worst.harm);
   }
 
-  /** Keeps the failure of a run if it is the worst so far, so that a harmless one hides no other. */
+  /** Judges a run, and keeps its failure if it is the worst so far, so that a harmless failure cannot hide a harmful one. */
   async #consider(run: Run): Promise<void> {
     let verdict = await this.#trials.judge(run);
     if (verdict.status === 'fail' && verdict.kind === 'state' && this.#ignoreTies(verdict)) verdict = await this.#trials.judge(run);
@@ -295,7 +295,7 @@ function returnShapesOf(runs: readonly Run[]): Pick<ScenarioResult, 'returned'> 
   return { returned: { a: shapeOf(a.value), b: shapeOf(b.value) } };
 }
 
-/** Throws if a call or `observe` raises in every serial order. */
+/** Throws if a call or `observe` raises or hangs in every serial order. */
 function checkRunnable(serial: readonly Run[], names: Stage['names'], isRecorded: boolean): void {
   const advice = isRecorded ? 'It does not replay outside its test; race it with --call.' : 'Fix it or the setup.';
   const parts = [

@@ -21,8 +21,8 @@ type CallNames = Readonly<Record<Side, string>>;
 type Oracle = 'nodes' | 'schedule';
 
 /**
- * `oracle` is `nodes` for a serial order that differs on two nodes, and `schedule` for an interleaving. `accepted` are the failures of
- * other schedules that are not reported, and that the race file therefore accepts.
+ * Builds a failure report. `oracle` is `nodes` for a serial order that differs on two nodes, and `schedule` for an interleaving. `accepted`
+ * are the unreported failures of other schedules, which the race file must accept.
  */
 export function describeFailure(
   oracle: Oracle,
@@ -62,8 +62,8 @@ const harmlessReasonTexts: Readonly<Record<HarmlessReason, string>> = {
 };
 
 /**
- * Qualifies the call names. The write of a get-or-create is named with its check, without which it repeats in a serial order too. A call on
- * a similar row is marked, so that it does not read as a double submit.
+ * Adds context to call names. A get-or-create reads "create after get", since the write alone would duplicate in a serial order too. A call
+ * on a similar row is marked, so that it does not read as a double submit.
  */
 function qualifyCallNames(names: CallNames, scenario: Scenario): CallNames {
   const titled = (side: Side, call = scenario[side]) =>

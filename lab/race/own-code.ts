@@ -40,7 +40,7 @@ export function listInSourceOrder(functions: readonly PublicFunction[]): Applica
 
 const moduleOf = (name: string) => /^(:?[\w.]+)\.[^.]+$/.exec(name)?.[1] ?? '';
 
-/** The functions on the stacks of the steps. */
+/** Returns the functions of `modules` that are on the steps' stacks. */
 export function functionsIn({ steps }: Run, modules: ReadonlySet<string>): readonly string[] {
   return steps.flatMap(({ stack }) => stack.map((frame) => frame.function)).filter((name) => modules.has(moduleOf(name)));
 }

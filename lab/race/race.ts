@@ -55,7 +55,10 @@ export interface RaceOptions extends LabOptions, RunOptions {
 const unknownObanNote =
   'This version of Oban is not recognised. If it skips the lock of unique jobs in testing mode, a job that is inserted twice may be a false failure.';
 
-/** An abort during the scenarios resolves with the results so far. An earlier abort rejects. */
+/**
+ * Plans and runs the races, then tries fixes if requested. An abort during the scenarios resolves with the results so far. An earlier abort
+ * rejects.
+ */
 export async function race(planner: Planner, options: RaceOptions): Promise<RaceReport> {
   const root = findProjectRoot(options.cwd);
   const empty = planner.withoutLab?.(root);

@@ -19,7 +19,7 @@ export interface ShownStep {
 
 /** Where the two calls conflict. Not included in reports. */
 export interface Conflicts {
-  /** The stack lines that lead to a write that both calls made, each without seeing the other's. */
+  /** The source lines on the stacks of a write that both calls made, each without seeing the other's write. */
   readonly bothWrite: readonly Place[];
   /** The statement that went stale, and the innermost line that runs it. */
   readonly staleRead?: { readonly label: string; readonly place: Place | undefined; readonly isArgument: boolean };
@@ -51,9 +51,9 @@ export interface RaceFailure {
   readonly remedy?: string;
   /** Of two failures at one line, the one with the lower rank is shown. */
   readonly rank: number;
-  /** Absent if part of the scenario, such as a recorded call's arguments, has no source form. */
+  /** Absent for an `info` failure, or if part of the scenario, such as a recorded call's arguments, has no source form. */
   readonly raceFile?: { readonly name: string; readonly text: string };
-  /** The race file holds secrets, so it may be saved but not put into a report. */
+  /** Set if the race file may contain secrets. It can then be saved, but is left out of reports. */
   readonly raceFileWithheld?: true;
   /** The input for generating candidate edits. Not included in reports. */
   readonly evidence?: Evidence;

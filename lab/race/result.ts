@@ -44,7 +44,7 @@ export type RaceEvent =
     }
   | { readonly type: 'finished'; readonly result: ScenarioResult };
 
-/** The statements that changed rows while the tests ran. `total` is the sum of the others. */
+/** The statements that changed rows while the tests ran. `total` is `raced` plus the statements in `leftOut` and `fixtures`. */
 export interface Writes {
   readonly total: number;
   readonly raced: number;
@@ -77,6 +77,6 @@ export interface RaceReport extends Pick<Plan, 'unexercised'> {
   readonly fixes?: readonly Fix[];
   /** The time spent trying candidate edits. */
   readonly proofMs?: number;
-  /** Why the run ended before all scenarios had run. */
+  /** Why the scenarios, or the proofs of fixes, ended early. */
   readonly stopped?: 'interrupted' | 'time-budget' | 'error';
 }

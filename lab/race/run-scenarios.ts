@@ -22,7 +22,7 @@ export interface RunOptions {
   readonly onEvent?: (event: RaceEvent) => void;
 }
 
-/** `watch` wraps the stage of each scenario. */
+/** Runs the scenarios on the lanes (parallel workers). `watch` may wrap each scenario's `Stage` to observe its runs. */
 export async function runScenarios(
   lanes: Lanes<Runner>,
   scenarios: readonly Scenario[],

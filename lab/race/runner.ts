@@ -63,7 +63,7 @@ export interface Stage {
   readonly isSqlite?: boolean;
   /** Returns the database's tables as of the last run. */
   tables(): readonly Table[];
-  /** Whether a run before the last one wrote to memory. */
+  /** Whether any run so far wrote to in-memory state. The latest run is not included: writes are detected when the next run starts. */
   wroteMemory(): boolean;
   run(request: RunRequest): Promise<Run>;
   /** Runs call `a` up to `most` times in a row, from the scenario's state. */
@@ -156,7 +156,10 @@ export class Runner {
     return unpaused;
   }
 
-  /** Returns false if Oban's version is not recognised. Call it after `instrument`, which may reload Oban's modules. */
+  /**
+   * Makes Oban take its unique-job lock in testing mode. Returns false for an unrecognised version. Call it after `instrument`, which may
+   * reload Oban's modules.
+   */
   async enableObanLock(): Promise<boolean> {
     for (const node of this.nodes) if (!(await node.call(enableObanLock, {}))) return false;
     return true;
@@ -349,7 +352,7 @@ export class Runner {
     return compiled.names;
   }
 
-  /** Returns whether the application was restarted. */
+  /** Restores the database, and restarts the application on the `live` nodes if asked or needed. Returns whether it restarted. */
   async #reset(live: readonly LabNode[], isAsked: boolean, snapshot: Snapshot | undefined): Promise<boolean> {
     const { lab } = this;
     const isUp = !isAsked && this.#running === live.length;

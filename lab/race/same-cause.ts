@@ -6,8 +6,8 @@ const isRequest = ({ scenario: { a } }: ScenarioResult) => a.kind === 'recorded'
 const isSamePlace = (x: Place | undefined, y: Place | undefined) => x !== undefined && x.path === y?.path && x.line === y.line;
 
 /**
- * Moves a request's failure to the location of the call failure that explains it, and ranks it lower. One finding, suppression comment or
- * baseline entry then covers both.
+ * Moves a request's failure to the location of the call failure that explains it, and ranks it after that failure. One finding, suppression
+ * comment or baseline entry then covers both.
  */
 export function withSharedCauses(results: readonly ScenarioResult[]): ScenarioResult[] {
   const ofCalls = results.flatMap((result) => (isRequest(result) ? [] : result.failures));

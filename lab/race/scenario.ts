@@ -4,7 +4,7 @@ import type { Snapshot } from '../database/database';
 import type { Place } from '../history/place';
 import type { FailureKind } from '../oracles/race/verdict';
 
-/** Elixir source. It sees the variables of the setup. */
+/** Elixir source for one part of a scenario. Calls and `observe` can use the variables that the setup binds. */
 export interface Source {
   readonly kind: 'source';
   readonly text: string;
@@ -104,7 +104,10 @@ export interface Scenario {
   readonly nodes?: readonly (1 | 2)[];
   /** The maximum number of forced context switches in one schedule. Defaults to 1, or 2 for a short user-written scenario. */
   readonly switches?: number;
-  /** Whether the application restarts before each schedule; default: only if the calls write to state in memory. */
+  /**
+   * Whether to restart the application before each schedule. By default, restarts depend mainly on whether the project lacks a database or
+   * the calls write to in-memory state.
+   */
   readonly restart?: boolean;
   /** The application names of dependencies to instrument with pause points too. Once loaded, the pauses apply to all scenarios. */
   readonly pauseIn?: readonly string[];

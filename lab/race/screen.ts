@@ -1,6 +1,6 @@
 /**
- * Keeps a derived pair only if one of its calls can change what the other does, and finds the limits of repeated calls. That takes one or two serial runs
- * each, before any scenario is announced.
+ * Screens derived pairs before the scenarios are announced. Keeps a pair only if up to two serial runs show that one call affects the
+ * other, and repeats calls to find their limits.
  */
 import { countWithNoun } from '../../core/text/words';
 import type { History, Run, Side } from '../history/race';
@@ -92,7 +92,10 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
   return dependsOnOrder(trials.history);
 }
 
-/** Repeats the call until it is refused. Returns the scenario with the rows that leave room for one more call. */
+/**
+ * Repeats the call until it is refused, and returns the scenario with rows that allow exactly one more call. Returns false if no such limit
+ * is found.
+ */
 async function scenarioBelowLimit({ repeats: _, ...scenario }: Scenario, most: number, runner: Runner): Promise<Scenario | false> {
   const { setup } = scenario;
   const { repeat } = await runner.stage(scenario, { ...defaultLimits, ...scenario.limits });
@@ -102,8 +105,7 @@ async function scenarioBelowLimit({ repeats: _, ...scenario }: Scenario, most: n
   if (ending !== 'refused' || successes < 2) return false;
   const again = await repeat(nodesOf(scenario), successes - 1);
   const rows = again.ending === 'bound' && (await runner.lab.database?.snapshot());
-  // An earlier rejection on the second pass means that the limit is in memory, like a rate limiter. Restart, or it would reject other
-  // scenarios' calls.
+  // A rejection on the second pass suggests a limit in memory, such as a rate limiter. Restart, or it would reject other scenarios' calls.
   if (!rows) await runner.stop();
   return rows ? { ...scenario, setup: setup.withRows(rows) } : false;
 }

@@ -33,7 +33,7 @@ export function isMirrored([ab, ba]: readonly Run[]): boolean {
 
 export const isOperation = ({ store }: Step): boolean => store !== 'none' && store !== 'time';
 
-/** Whether the two calls touch anything in common. A message to another node or a broadcast may reach anything. */
+/** Whether the two calls may access the same state. A broadcast or a message to another node is assumed to reach any state. */
 export function sharesState(runs: readonly Run[]): boolean {
   const steps = runs.flatMap((run) => run.steps.filter(isOperation));
   const [a = [], b = []] = ['a', 'b'].map((name) => steps.filter(({ side }) => side === name));

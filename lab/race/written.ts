@@ -48,7 +48,7 @@ function allPairs(calls: readonly Source[]): readonly (readonly [Source, Source]
 const crashSettingOf = (a: Source, b: Source, isOfList: boolean): Pick<Scenario, 'crashes'> =>
   isOfList && a.text !== b.text ? {} : { crashes: 'also' };
 
-/** One call races with itself, two with each other, and more in all pairs. */
+/** Plans scenarios for command-line calls. One call races with itself, two race with each other, and three or more race in all pairs. */
 export function planCalls({ setup, calls, observe }: Calls): Planner {
   const source = (text: string): Source => ({ kind: 'source', text });
   const [a, b = a, ...more] = calls.map(source);

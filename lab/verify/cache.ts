@@ -48,7 +48,7 @@ export class ResultCache {
       renameSync(`${file}.${process.pid}`, file);
       for (const entry of entriesOf(this.directory).map((name) => path.join(this.directory, name))) if (isExpired(entry)) remove(entry);
     } catch {
-      // The next run computes the result again.
+      // Ignore a failed cache write: the next run computes the result again.
     }
   }
 }

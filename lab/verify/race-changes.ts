@@ -82,8 +82,8 @@ function changeWhenRunAlone(
 }
 
 /**
- * These rules assume that the serial orders are correct. A fix for another rule, such as a crash, may legitimately change what a second
- * call does.
+ * The rules whose failures take the serial orders as correct. A fix for another kind of failure, such as a crash, may legitimately change
+ * what a second call does.
  */
 const serialReferenceRules: readonly string[] = ['race-not-serializable', 'race-nodes-differ', 'race-call-fails'];
 

@@ -8,7 +8,7 @@ export interface Effect {
   readonly answer: string;
   /** The answer without its details: `{:ok, _}`. */
   readonly shape: string;
-  /** The subset of `columns` that the call changed, as `table.column`. */
+  /** The subset of `columns` that the call changed, as `table.column`. Excludes `updated_at`. */
   readonly written: readonly string[];
   readonly columns: readonly string[];
   readonly changesObserved: boolean;
@@ -57,7 +57,7 @@ function changedParts(bases: readonly Run[], runs: readonly Run[]): readonly (re
   return [...stableParts(runs)].flatMap(([path, value]) => (former.has(path) ? [[path, former.get(path) !== value] as const] : []));
 }
 
-/** Returns the parts of the observed value that are equal on every node and in every run, which excludes timestamps and ids. */
+/** Returns the parts of the observed value that are equal on every node and in every run, to exclude varying values such as timestamps. */
 function stableParts(runs: readonly Run[]): ReadonlyMap<string, string> {
   const [first = [], ...others] = runs.flatMap(({ observed }) =>
     observed.map((answer) => new Map('value' in answer ? partsOf(answer.value, '') : [])),

@@ -9,7 +9,7 @@ import type { Scenario } from '../race/scenario';
 import { OutOfTime } from '../stop';
 import type { Check } from './result';
 
-/** `deadline` is a `performance.now()` timestamp. */
+/** Runs the races, then their calls serially, and returns a `Check` per scenario. `deadline` is a `performance.now()` timestamp. */
 export async function raceChecks(planner: Planner, options: RaceOptions, deadline: number): Promise<readonly Check[]> {
   const behaviour = new Map<string, Pick<Check, 'inTurn' | 'hangs'>>();
   const afterwards = async ({ lanes, results, sightings }: FinishedRun) => {

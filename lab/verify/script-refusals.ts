@@ -44,8 +44,8 @@ export function newRefusal(callee: string, before: Calls, after: Calls, hasFaile
 }
 
 /**
- * Whether the old successes may have been the bug itself: a single one just before the script failed, or a stale value that several nodes
- * returned then.
+ * Whether the old version's successes may have been the bug itself. Each must be the last call before the script failed, or look like a
+ * stale read by the same function from the same side of the cut.
  */
 function successesMayBeTheBug(successes: Calls, before: Calls): boolean {
   const final = before.at(-1);

@@ -24,7 +24,10 @@ export function testChanges(before: Suite | undefined, after: Suite | undefined,
   ];
 }
 
-/** A deleted test counts as replaced by a new one in its file, or by one of the same name in another module. */
+/**
+ * Splits the formerly passing tests that no longer run into `gone` and `replaced`. A deleted test is replaced if its file has a new test,
+ * or another module has a new one of the same name.
+ */
 function missingTests(before: Suite, after: Suite): Record<'gone' | 'replaced', readonly TestResult[]> {
   const [former, present] = [new Set(before.results.map(({ id }) => id)), new Set(after.results.map(({ id }) => id))];
   const added = after.results.filter(({ id }) => !former.has(id));

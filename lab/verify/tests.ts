@@ -26,7 +26,7 @@ export function hasTests(root: string): boolean {
   return entriesOf(directory).length > 0 && readdirSync(directory, { recursive: true, encoding: 'utf8' }).some(isTestFile);
 }
 
-/** `deadline` is a `performance.now()` timestamp. */
+/** Opens a lab and runs `mix test` in it. `deadline` is a `performance.now()` timestamp. */
 export async function runTests(options: LabOptions, deadline: number, onOpen: (lab: Lab) => void): Promise<Suite> {
   const lab = await openLab({ ...options, env: { ...options.env, MIX_ENV: 'test' } });
   try {

@@ -17,7 +17,10 @@ interface Context {
   readonly hasFixedFailure: boolean;
 }
 
-/** `silenced` has the failures of both versions that a comment, a baseline or a setting of that version hides. */
+/**
+ * Decides whether the bug is fixed. `silenced` are the failures of either version that a comment, baseline or setting of that version
+ * suppresses.
+ */
 export function verdictOf({ ref, before, after, problems, edited = [] }: Comparison, silenced: ReadonlySet<Failure> = new Set()): Verdict {
   const pairs = after.checks.map((now) => ({ now, old: before.checks.find(({ id }) => id === now.id) }));
   const reproduced = before.checks.filter(({ kind, status }) => kind !== 'default' && status === 'failed');

@@ -52,7 +52,7 @@ interface Phase {
   isRepeatable?(): boolean;
 }
 
-/** An abort ends the run with the results so far. */
+/** Runs the checks on the working tree and at `options.ref`. An abort resolves with the results so far. */
 export async function verify(options: VerifyOptions): Promise<VerifyRun> {
   return new Verification(options, await findBase(options, options.ref)).run();
 }
@@ -160,7 +160,7 @@ class Verification implements Comparison {
     };
   }
 
-  /** The working tree runs first, so that a mistake in it or in a file shows at once. */
+  /** Runs a phase on both versions. The working tree goes first, so that errors in its code or in a race or drill file surface early. */
   async #compare(phase: Phase): Promise<void> {
     const { env, bundle, offline, nodeNames, databaseHosts, copies, shard, serial, readsCache, progress } = this.options;
     const { root, commit, ignored } = this.base;

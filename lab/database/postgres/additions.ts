@@ -20,7 +20,7 @@ export interface Additions {
   readonly searchPath?: string;
 }
 
-/** Returns an OID that is above those of all objects so far. */
+/** A query for an OID above those of all existing objects. */
 export const oidWatermarkQuery = 'SELECT mark::text FROM lo_create(0) mark WHERE lo_unlink(mark) = 1';
 
 const qualifiedNameSql = (oid: string) =>
@@ -131,7 +131,7 @@ export function additionsSql(mark: string): string {
     FROM (${selects.join(' UNION ALL ')}) additions (rank, oid, kind, down, up))`;
 }
 
-/** An expression that is false only if there are no additions. It is much quicker than those that list them. */
+/** An SQL expression that is false only if there are no additions. Much faster than listing them. */
 export function mayHaveAdditionsSql(mark: string): string {
   const sources = sourcesOf(mark);
   const selects = [...new Set(sources.map(({ catalog }) => catalog))].map((name) => {

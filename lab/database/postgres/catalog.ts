@@ -46,7 +46,7 @@ const nameOf = (oid: string) => `(
   SELECT CASE WHEN nspname = 'public' THEN relname::text ELSE nspname || '.' || relname END
   FROM pg_class r JOIN pg_namespace s ON s.oid = relnamespace WHERE r.oid = coalesce(pg_partition_root(${oid}), ${oid}))`;
 
-/** The user's relations, with the `role` of each: `table`, `sequence`, or why it is not compared. */
+/** SQL that lists the user's relations. The `role` of each is `table`, `sequence`, or an uncompared kind such as `materialized view`. */
 export const relationsSql = (versionsTables: readonly string[], mark: string) => `
   SELECT c.oid, relkind, relowner, relispopulated, format('%I.%I', nspname, relname) AS sql, CASE
     WHEN EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e') THEN 'table of an extension'
@@ -79,8 +79,8 @@ const tablesSql = `
   FROM relations c WHERE role = 'table' ORDER BY sql`;
 
 /**
- * Whether a sequence only supplies its own column, unformatted. A number that is padded or range-checked might not allow the lab's
- * nine-digit ids.
+ * An SQL condition: the sequence fills an integer column, and no padding or upper bound on that column was found. Either might break with
+ * the lab's nine-digit ids.
  */
 const feedsOnlyItsColumn = `EXISTS (
   SELECT FROM pg_depend JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
@@ -187,7 +187,7 @@ export function catalogQuery(versionsTables: readonly string[], mark: string): s
     .join(', ')})::text`;
 }
 
-/** Returns `Columns` as JSON. */
+/** A query that returns `Columns` as JSON. */
 export const columnsQuery = `
   SELECT coalesce(json_object_agg(format('%I.%I', nspname, relname), (
     SELECT coalesce(json_agg(CASE WHEN attgenerated = '' THEN json_strip_nulls(json_build_object('name', quote_ident(attname),

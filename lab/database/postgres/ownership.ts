@@ -1,7 +1,6 @@
 /**
- * Which databases on a server are the lab's, and which of them are in use.
- *
- * A name ends in a checksum of the rest, so no database that a person named can match. The run holds an advisory lock from before it creates the
+ * Identifies the lab's databases on a server, and those still in use.
+ * A scratch name ends in a checksum, so a user's database does not match by accident. A run takes an advisory lock before it creates the
  * database, and the server releases the lock when the run dies. This also works between machines that share a server.
  */
 import { randomBytes } from 'node:crypto';

@@ -44,7 +44,9 @@ export async function connectionsOf(parts: readonly PostgresScratch[]): Promise<
   return { own, free: await freeConnectionsOf(parts) };
 }
 
-/** PostgreSQL copies a database only while nobody is connected to it. */
+/**
+ * Returns a template that copies the scratch databases. Do not connect to them: PostgreSQL cannot copy a database that has a connection.
+ */
 export async function templateOf(run: Run, keeper: Vm, parts: readonly PostgresScratch[]) {
   return {
     repos: parts.flatMap(({ route }) => route.repos).length,
@@ -132,7 +134,7 @@ export async function createDatabase(run: Run, keeper: Vm, group: RepoGroup): Pr
   if (walLevel !== 'logical') await queryServer(`ALTER DATABASE ${name} SET synchronous_commit = off`);
   const openScratch = async () => {
     const opened = await open(name, name);
-    // Compiling the snapshot query takes far longer than running it.
+    // JIT compilation of the snapshot query takes far longer than running it.
     await opened('SET jit = off');
     return opened;
   };

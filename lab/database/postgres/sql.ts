@@ -67,8 +67,8 @@ export function snapshotQuery({ catalog, mark, additions, versions }: MigratedSt
 }
 
 /**
- * Creates a function that lists the added objects. Inlined in the snapshot query, its large plan would be initialized for every recorded
- * call, even if nothing was added.
+ * Returns SQL that creates a function listing the added objects. If that listing were inlined in the snapshot query, its large plan would
+ * be initialized for every recorded call, even if nothing was added.
  */
 export const additionsFunction = (signature: string, mark: string) =>
   doBlock([
@@ -76,7 +76,7 @@ export const additionsFunction = (signature: string, mark: string) =>
     `GRANT EXECUTE ON FUNCTION ${signature} TO PUBLIC`,
   ]);
 
-/** Returns `Additions` as JSON. */
+/** Builds a query that returns `Additions` as JSON. */
 export const additionsQuery = ({ additions }: MigratedState) => `SELECT json_build_object('additions', ${additions})::text`;
 
 export const mayHaveAdditionsQuery = (mark: string) => `SELECT ${mayHaveAdditionsSql(mark)}::text`;
@@ -89,7 +89,7 @@ export const fingerprintQuery = (mark: string) => `SELECT ${fingerprintSql(mark)
  */
 const rowAsJsonbSql = `regexp_replace(to_json(t.*)::text, ${literal(String.raw`(?<!\\)((?:\\\\)*)\\(?=u0000|u[dD][89a-fA-F])`)}, ${literal(String.raw`\1\\\\`)}, 'g')::jsonb`;
 
-/** Returns the rows by `CatalogTable.sql` as JSON. */
+/** Builds a query that returns the rows as JSON, keyed by `CatalogTable.sql`. */
 export function rowsQuery({ tables }: Catalog): string {
   const row = (hasJson: boolean) =>
     `(SELECT coalesce(json_object_agg(key, value), '{}') FROM jsonb_each_text(${hasJson ? rowAsJsonbSql : 'to_jsonb(t.*)'}))`;
@@ -101,7 +101,7 @@ export function changesQuery({ uncompared }: Catalog): string {
   return `SELECT coalesce(${jsonObjectSql(uncompared.flatMap(({ name, changes }) => (changes ? [[name, changes] as const] : [])))}, '{}')::text`;
 }
 
-/** Moves each sequence to its own range, starting with range number `first`. A sequence that is already beyond it stays. */
+/** Returns SQL that advances each sequence to its own id range, starting with range number `first`. No sequence is moved backwards. */
 export function idRangesStatement(sequences: readonly string[], first: number): string {
   const statements = sequences
     .map((sql, index) => ({ sql, start: idRange.first + (first + index) * idRange.size }))
@@ -111,8 +111,8 @@ export function idRangesStatement(sequences: readonly string[], first: number): 
 }
 
 /**
- * Foreign keys are checked at the end of a statement. So one statement deletes from all tables and one inserts into all, which works for cycles
- * too and, unlike `session_replication_role`, needs no superuser.
+ * Returns the statements that restore a snapshot. One deletes from all tables and one inserts into all, because foreign keys are checked at
+ * the end of a statement. This handles cycles and, unlike `session_replication_role`, needs no superuser.
  */
 export function restoreStatements(
   { tables, sequences, obstacles }: Catalog,
@@ -136,7 +136,7 @@ export function restoreStatements(
     // A table with pending checks cannot be altered.
     'SET CONSTRAINTS ALL IMMEDIATE',
     ...obstacles.map(({ on }) => on),
-    // A migration whose tables are gone must run again.
+    // Delete the migration versions that the snapshot lacks: their tables were dropped, so they must be able to run again.
     ...Object.entries(versions).map(
       ([sql, known]) => `DELETE FROM ${sql} WHERE ${versionNotInSql([...known, ...(contents.versions?.[sql] ?? [])])}`,
     ),

@@ -69,7 +69,7 @@ const schemaObjectsSql = (condition: string) =>
 
 const hasIntegerKeySql = `NOT wr AND (SELECT upper(group_concat(type)) FROM pragma_table_info(t.name) WHERE pk) IS 'INTEGER'`;
 
-/** Returns a `Catalog` as JSON. */
+/** A query that returns a `Catalog` as JSON. */
 export const catalogQuery = `
   WITH ${schemaCtes}
   SELECT json_object('objects', ${schemaObjectsSql('1')}, 'hasCounters', ${jsonBooleanSql(hasCounters)}, 'tables', json((
@@ -81,7 +81,7 @@ export const catalogQuery = `
         FROM pragma_foreign_key_list(t.name) GROUP BY id)))))
     FROM tables t)))`;
 
-/** Returns a number that changes with every schema change. */
+/** A query for a number that changes with every schema change. */
 export const schemaVersionQuery = 'PRAGMA schema_version';
 
 export const hasRows = ({ kind }: Catalog['tables'][number]) => kind === 'table' || kind === 'stored';
@@ -122,7 +122,9 @@ export function hasMovableCounter({ sql, isNumbered, primaryKey }: Catalog['tabl
   return isNumbered && /\bAUTOINCREMENT\b/i.test(sql) && !isLimited;
 }
 
-/** Moves the counter of each table to its own range, starting with range number `first`. A counter that is already beyond it stays. */
+/**
+ * Returns SQL that advances each table's counter to its own id range, starting with range number `first`. No counter is moved backwards.
+ */
 export function idRangesScript(tables: readonly string[], first: number): string {
   return tables
     .map((table, index) => ({ name: literal(table), start: idRange.first + (first + index) * idRange.size }))
@@ -166,6 +168,6 @@ export function restoreScript(present: Catalog, migrated: Catalog, wanted: FileC
   ].join('\n;\n');
 }
 
-/** Returns JSON: the table, the column and the index for each column of a unique index. */
+/** A query that returns `[table, column, index]` as JSON for each column of a unique index, except primary keys. */
 export const uniqueColumnsQuery = `SELECT json_group_array(json_array(t.name, c.name, i.name))
   FROM sqlite_master t, pragma_index_list(t.name) i, pragma_index_info(i.name) c WHERE t.type = 'table' AND i."unique" AND i.origin <> 'pk'`;

@@ -30,7 +30,7 @@ function bytesOf(sql: string): Buffer | undefined {
   return hex === undefined ? undefined : Buffer.from(hex, 'hex');
 }
 
-/** The string of a literal, if it is text in UTF-8 without a NUL. */
+/** Decodes an SQL literal. Returns `undefined` unless it is UTF-8 text without a NUL. */
 export function stringOf(sql: string): string | undefined {
   if (sql.startsWith("'")) return sql.slice(1, -1).replaceAll("''", "'");
   const bytes = sql.startsWith('CAST') ? bytesOf(sql) : undefined;

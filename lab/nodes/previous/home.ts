@@ -1,6 +1,5 @@
 /**
- * Allocates the build directory of an old version. A run locks it for itself. Later runs reuse it for any commit, so Mix compiles
- * incrementally.
+ * Allocates and locks a build directory for an old version. Later runs reuse the directory for any commit, so Mix compiles incrementally.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

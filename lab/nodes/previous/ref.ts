@@ -6,7 +6,7 @@ import { findProjectRoot } from '../project';
 import { repositoryOf } from '../repository';
 import { Git } from './git';
 
-/** Throws a `LabError` unless `ref` is a commit that has the Mix project of `cwd`. */
+/** Resolves `ref` to a commit. Throws a `LabError` if there is none, or if the commit lacks the project's `mix.exs`. */
 export async function checkRef(cwd: string, env: Environment, ref: string): Promise<{ repository: string; commit: string }> {
   const root = findProjectRoot(cwd);
   const repository = repositoryOf(root);

@@ -5,7 +5,7 @@ type Index = ReadonlyMap<string, { readonly start: number; readonly size: number
 
 const md5Bytes = 16;
 
-/** Use it only after the tests have ended. */
+/** Reads pack entries by MD5. The index is built once, so read only after the tests have ended. */
 export class Pack {
   #index: Index | undefined;
 

@@ -19,7 +19,7 @@ export interface Pair {
   readonly kind: PairKind;
   readonly a: CallEvent;
   readonly b: CallEvent;
-  /** See `Scenario.repeats`. */
+  /** For a `limit` pair: the maximum number of times to repeat `a` to find the limit. */
   readonly repeats?: number;
 }
 
@@ -37,7 +37,7 @@ export interface Selection {
 
 const maxStatements = 100;
 
-/** A scenario's time grows with the square of its statements, so those with more than these run last. */
+/** Pairs with more statements per call than this rank last: a scenario's time grows with the square of that number. */
 const manyStatements = 15;
 
 interface Access {
@@ -62,7 +62,10 @@ export function accessOf(sql: string): Access {
 const isRefused = (call: CallEvent) => typeof call.refusal === 'string';
 export const skipReason = (call: CallEvent) => call.skipped ?? (call.statementCount > maxStatements ? 'too-many-statements' : undefined);
 
-/** `read` returns the content of a file of the recording. `knownWriters` are the functions whose code writes: `Shop.buy`. */
+/**
+ * Selects and ranks the pairs to race. `read` loads a snapshot file. `knownWriters` names functions known to write to the database, such as
+ * `Shop.buy`.
+ */
 export async function selectPairs(
   events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>,
   read: (file: string) => string,
@@ -96,7 +99,7 @@ export async function selectPairs(
   const needsLaterRow = (a: CallEvent, b: CallEvent) => {
     if (b.identifiers.length === 0) return false;
     const [before, after] = [rowsOf(a), rowsOf(b)];
-    // A short number also occurs by chance, in times and UUIDs. It is an id only at the start of a row.
+    // A short number also occurs by chance in times and UUIDs, so match it only in a row's first column.
     const has = (rows: string, id: string) => (id.length < 9 ? [`"(${id},`, `"${id},`] : [id]).some((text) => rows.includes(text));
     return b.identifiers.some((id) => has(after, id) && !has(before, id));
   };
@@ -131,7 +134,7 @@ export async function selectPairs(
   const addSuccessive = (a: CallEvent, b: CallEvent) => {
     if (skipReason(a) || skipReason(b) || (nameOf(a) === nameOf(b) && a.arguments === b.arguments)) return;
     const kind = isRefused(b) ? 'refused' : 'next';
-    // Key rejections that ran no SQL separately: they may be mere input validation, and must not displace a rejection based on rows.
+    // A rejection that ran no SQL gets its own key, so that input validation cannot displace a rejection based on rows.
     const key = `${kind} ${a.route ?? nameOf(a)} ${b.route ?? nameOf(b)} ${b.refusal ?? ''}${b.statementCount === 0 ? ' by its arguments' : ''}`;
     if (isBest(key, a) && touchesWrittenTable(a, b) && !needsLaterRow(a, b)) best.set(key, { key, kind, a, b });
   };
@@ -142,7 +145,7 @@ export async function selectPairs(
       counts.tests += event.total - event.excluded - event.skipped;
       counts.failedTests += event.failures;
     } else {
-      // A job that writes no rows is logged only for the retry check of its external effects.
+      // Skip successful jobs that write no rows: they are recorded only so that crash testing can detect repeated external effects.
       if (event.job && event.writes === 0 && !isRefused(event)) continue;
       if (event.writes > 0) addWrites(event);
       const previous = lastWrites.get(event.test);
@@ -172,7 +175,7 @@ export async function selectPairs(
   return { pairs, ...counts, writes, writers };
 }
 
-/** Far more than ExUnit runs at once. */
+/** How many tests' last writing calls are remembered. Far more than ExUnit runs at once. */
 const maxOpenTests = 1000;
 
 function rememberLast(lastWrites: Map<string, CallEvent>, call: CallEvent): void {

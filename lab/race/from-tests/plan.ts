@@ -34,8 +34,8 @@ const finish = request<NoArgument, RecordingReport>('Netsplit.Record', 'finish')
 const maxSnapshotBytes = 2_000_000;
 
 /**
- * `testFiles` are as for `mix test`, relative to `cwd`. With `changes`, only what can reach them is recorded and raced. `findWarned` runs during
- * the recording, and returns the functions to race first.
+ * Returns a planner that records tests. `testFiles` are `mix test` paths relative to `cwd`. With `changes`, only tests and calls that can
+ * reach the changed code are used. `findWarned` runs during the recording, and returns the functions to race first.
  */
 export function planFromTests(
   testFiles: readonly string[],
@@ -159,7 +159,7 @@ async function record(
 const snapshotOf = (call: CallEvent, recording: Recording): Snapshot =>
   Object.fromEntries(Object.entries(call.snapshot).map(([id, name]) => [id, recording.read(name)]));
 
-/** The rows stay in files until a scenario runs or is saved. */
+/** Builds a scenario's starting state. The rows are kept in a file until the scenario runs or is saved. */
 function recordedState(
   call: CallEvent,
   rows: Snapshot,

@@ -82,7 +82,9 @@ function statementsOf(recorded: PostgresSnapshot, initial: PostgresSnapshot, col
   ];
 }
 
-/** Foreign keys are checked at the end of a statement, so within one the order of the tables does not matter. */
+/**
+ * Combines the statements with CTEs. Foreign keys are checked at the end of a statement, so the order of the tables then does not matter.
+ */
 function asSingleStatement(statements: readonly string[]): readonly string[] {
   if (statements.length <= 1) return statements;
   const parts = statements.map((sql, index) => `t${index + 1} AS (${sql.includes('\n') ? `\n${sql.replace(/^/gm, '  ')}\n` : sql})`);

@@ -17,7 +17,7 @@ export type TimelineEvent =
    */
   | { readonly after: number; readonly kind: EffectKind; readonly table: string };
 
-/** A top-level application call, HTTP request or LiveView event that changed rows or was rejected. */
+/** A top-level application call, HTTP request or LiveView event that changed rows or was rejected, or a job with external effects. */
 export interface CallEvent {
   readonly type: 'call';
   /** Identifies the test that made the call. */

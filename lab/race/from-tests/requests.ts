@@ -23,7 +23,10 @@ interface Footprint {
   readonly exceedsCall: boolean;
 }
 
-/** `tables` are the database's tables. A read of any other relation, such as a view, is assumed to depend on all of them. */
+/**
+ * Returns views of the recording without the requests that are not worth racing. `tables` are the database's tables. A read of any other
+ * relation, such as a view, is assumed to depend on all of them.
+ */
 export async function chooseRequests(events: Events, tables: readonly string[]): Promise<RecordingViews> {
   const statements = new Map<number, readonly string[]>();
   const footprints = new Map<string, Footprint>();

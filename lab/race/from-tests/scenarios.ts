@@ -18,7 +18,7 @@ export interface RecordingReport {
   readonly writes: readonly (Omit<WriteGroup, 'place'> & { readonly place?: Place | null })[];
   /** The tables of the application's Ecto schemas. */
   readonly tables: readonly string[];
-  /** The functions that only tests call, and the workers whose jobs do not overlap. */
+  /** `uncalled` are the functions that only tests call. `alone` are the unique or scheduled workers, whose jobs rarely overlap. */
   readonly callers?: Readonly<Record<'uncalled' | 'alone', readonly string[]>>;
   readonly fakes?: readonly FakeFunction[];
 }
@@ -35,7 +35,7 @@ export interface Context extends RecordingReport {
   fileOf(name: string): string;
 }
 
-/** One large call, such as an import, must not hold up the others. */
+/** Limits for each scenario, so that one large call, such as an import, does not hold up the others. */
 const limits = { steps: 300, schedules: 200, scenarioMs: 60_000 };
 
 export function planOf(selection: Selection, context: Context): Plan {

@@ -9,7 +9,10 @@ type ColumnsByRepo = Readonly<Record<string, Columns>>;
 
 const parse = (json: string): PostgresSnapshot | FileContents => JSON.parse(json);
 
-/** `environment` is the items of a keyword list, as Elixir source. The times in the result are marked for `relativeTimes`. */
+/**
+ * Returns Elixir source that restores the rows and the application environment. `environment` is a keyword list's source without brackets.
+ * Times in the result are marked for `relativeTimes`.
+ */
 export function setupSource(snapshot: Snapshot, initial: Snapshot, columns: ColumnsByRepo, environment: string): string {
   const queries = Object.entries(snapshot).flatMap(([repo, json]) => {
     const [recorded, seeds, known] = [parse(json), JSON.parse(initial[repo] ?? '{}'), columns[repo] ?? {}];

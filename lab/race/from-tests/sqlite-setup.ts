@@ -6,7 +6,7 @@ import { heredoc } from './times';
 
 const timePattern = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d:\d\d(?:\.\d{1,6})?Z?)?$/;
 
-/** SQLite stores times as text. If no Ecto schema gives the column's type, only the value's format decides. */
+/** Whether a text value is a date or timestamp. If no Ecto schema gives the column's type, only the value's format decides. */
 const isTime = (text: string, type: string) => timePattern.test(text) && /^$|date/.test(type);
 
 function columnsOf(table: string, contents: FileContents, columns: Columns) {
@@ -34,7 +34,7 @@ export function sqliteRows(table: string, contents: FileContents, columns: Colum
   );
 }
 
-/** A changed value keeps the storage class of the old one. */
+/** Returns `row` with its values replaced by the non-null `values`. Each keeps the storage class of the old value. */
 export function sqliteRowWith(
   row: string,
   values: readonly (string | null)[],

@@ -70,7 +70,10 @@ function anonymousFunctionSource(clauses: readonly string[]): string {
   return clauses.length === 1 && !only.includes('\n') ? `fn ${only} end` : `fn\n${indented(clauses.join('\n'))}\nend`;
 }
 
-/** Also stubs functions of a fake that the calls did not reach in their test, such as a refund, because an interleaving may reach them. */
+/**
+ * Returns stubs for the fakes. Includes functions that the calls did not reach in their test, such as a refund, because an interleaving may
+ * reach them.
+ */
 function fakeStubs(
   a: readonly MockResponse[],
   b: readonly MockResponse[],

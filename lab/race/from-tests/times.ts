@@ -65,7 +65,7 @@ function dateTimeOf(text: string, recordedAt: number): string {
   // Keep the time of day of an exact hour or half hour: it was probably chosen, as for a booking, rather than read from a clock.
   if (ms % 1_800_000 === 0 && Number(fraction) === 0)
     return `DateTime.new!(${dateOf(ms, recordedAt)}, ~T[${new Date(ms).toISOString().slice(11, 19)}${fraction && `.${fraction}`}])`;
-  // `now` is rounded down and the recording up, so that nothing past moves into the future.
+  // `now` is rounded down and the recording time is rounded up, so that a past time does not become a future one.
   const moved = `DateTime.add(now, ${durationOf(ms / 1000 - Math.ceil(recordedAt / 1000))})`;
   return fraction === '' ? moved : `%{${moved} | microsecond: {${Number(fraction.padEnd(6, '0'))}, ${fraction.length}}}`;
 }

@@ -10,8 +10,8 @@ import type { Scenario } from '../scenario';
 import { Trials } from '../trials';
 
 /**
- * Runs each call alone, and both in sequence. Before an edit, two `rounds` are needed to detect nondeterministic values. `withIdleRun` adds
- * a run with no calls, which shows the state after the setup.
+ * Runs each call alone, and both in sequence. Use two `rounds` before an edit, to detect nondeterministic values. `withIdleRun` adds a run
+ * with no calls, which shows the state after the setup.
  */
 export async function runSerially(
   runner: Runner,

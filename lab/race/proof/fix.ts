@@ -8,7 +8,7 @@ import { Workbench } from './workbench';
 
 export type { RaceTarget };
 
-/** The proofs have a time budget of their own, as long as that of the scenarios. */
+/** Tries to prove a fix for each target. The proofs get a fresh `budgetMs`, separate from the time that the scenarios used. */
 export async function fixRaces(
   targets: readonly RaceTarget[],
   finished: FinishedRun,

@@ -253,14 +253,15 @@ export class RaceJudge implements Judge<RaceTarget> {
     };
     const wanted = { ...scenario, limits, ...(switches > 1 && { switches: Math.max(switches, scenario.switches ?? 0) }) };
     const examined = await run(wanted);
-    // A transaction leaves one durable step. That skips a recorded crash scenario but passes a user-written one, so rerun it as the latter.
+    // After a transaction fix, the call has one durable step. A recorded crash scenario is then skipped while a user-written one passes, so
+    // rerun it as user-written.
     return scenario.crashes === 'only' && examined.result.status === 'skipped' ? run({ ...wanted, optional: false }) : examined;
   }
 }
 
 /**
- * Describes a regression in a scenario that the edit was not made for. A different exception does not count, as when a deleted row is now
- * reloaded.
+ * Describes a regression in a scenario that the edit was not made for. If a call already raised, a different exception does not count, as
+ * when a deleted row is now reloaded.
  */
 function describeRegression(before: ObservedResult | undefined, { result, mishaps }: ObservedResult): string | undefined {
   const hasRun = before !== undefined && isJudged(before.result);

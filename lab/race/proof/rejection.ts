@@ -1,4 +1,4 @@
-/** Why an edit is not proven. */
+/** Thrown to reject a candidate edit. The message gives the reason. */
 import { mask } from '../../../core/text/mask';
 import { truncateLine } from '../../../core/text/words';
 import { LabError } from '../../error';

@@ -1,4 +1,7 @@
-/** One race can hide another: once both calls get the same list, both add the same item to it. The two edits are then proven as one. */
+/**
+ * Handles a race that hides another, by proving both edits as one. For example, once a fix stops two calls from each creating a list, both
+ * add the same item to the shared list.
+ */
 import { lowercaseFirst } from '../../../core/text/words';
 import type { RaceFailure } from '../result';
 import type { Edit } from './edit';

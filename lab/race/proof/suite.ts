@@ -24,7 +24,10 @@ const testFinished = event<TestResult>('test_finished');
 /** The longest delay that `setTimeout` accepts. */
 const maxTimeoutMs = 2 ** 31 - 1;
 
-/** Skipped and excluded tests have no result. Throws a `Rejection` if the suite does not get to its end. */
+/**
+ * Runs `mix test` and returns the results, without skipped or excluded tests. Throws `OutOfTime` at the deadline, and a `Rejection` if the
+ * suite aborts.
+ */
 export async function runSuite(lab: Lab, { args, deadline, beforeGuard }: SuiteOptions): Promise<readonly TestResult[]> {
   const results: TestResult[] = [];
   let isFinished = false;

@@ -36,7 +36,7 @@ export class EditTestRunner {
     private readonly options: { readonly deadline: number; readonly progress?: ((message: string) => void) | undefined },
   ) {}
 
-  /** The call graph without any edit. It is read once, in a VM of `mix test` that runs no test. */
+  /** Returns the analysis of the unedited code, from which the call graph is built. Read once, in a `mix test` VM that runs no tests. */
   readCode(): Promise<ProjectCode> {
     let code: ProjectCode | undefined;
     const beforeGuard = async (vm: Vm) => {

@@ -61,12 +61,12 @@ export class Workbench {
     mkdirSync(this.#directory, { recursive: true });
   }
 
-  /** No edit has been tried yet. */
+  /** Whether no edited module has been compiled yet. */
   get isUnused(): boolean {
     return this.#compiled.size === 0;
   }
 
-  /** A hash of the current edits, used as a cache key so that no check runs twice on the same code. */
+  /** A hash of the accepted and pending edits, used as the cache key for check results. */
   get digest(): string {
     const texts = new Map([...this.texts, ...this.#pending.map(({ path: file, after }) => [file, after] as const)]);
     return createHash('sha256')

@@ -4,7 +4,7 @@ import path from 'node:path';
 export interface ProjectDirectories {
   /** The directories of the user's own applications. `.` is the project root. */
   readonly applications: readonly string[];
-  /** The `deps` directory, and the directory of each path dependency. */
+  /** The `deps` directory, and the directory of each path dependency that is not the user's own code. */
   readonly dependencies: readonly string[];
   readonly config: string;
 }
@@ -57,7 +57,9 @@ export function changeScopeOf(file: string, places: ProjectDirectories): ChangeS
   return /^(?:lib|priv)\//.test(inner) ? 'data' : 'named';
 }
 
-/** Whether a file can matter only if code names it, wherever the applications and dependencies turn out to be. */
+/**
+ * Whether the path looks like documentation or an asset, which matters only if code names it. Needs no knowledge of the project's layout.
+ */
 export function isDocOrAsset(file: string): boolean {
   if (/(?:^|\/)(?:lib|priv|test|config|src|native)\//.test(file) || isElixir(file)) return false;
   return /\.(?:md|txt|png|jpe?g|gif|svg)$/.test(file) || /(?:^|\/)(?:\.github|assets|docs)\//.test(file);

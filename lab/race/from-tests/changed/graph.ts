@@ -147,8 +147,8 @@ export class Graph {
   }
 
   /**
-   * Adds edges for a module used as a value. A library may call any function of a module passed to it, but only the macro-generated ones of
-   * a struct module.
+   * Adds edges for a module used as a value: a library may call any of its functions. A weak mention (by default, of a struct module)
+   * reaches only the macro-generated functions and those named in `atoms`, unless the module has a behaviour.
    */
   #mention(from: string, name: string, atoms: readonly string[] = [], isWeak = this.modules.get(name)?.kind === 'struct'): void {
     const module = this.modules.get(name);
@@ -231,7 +231,7 @@ export class Graph {
       }
       this.#addUnit(node, unit, (name) => resolve(name, unit.module), imports);
     }
-    // A module that a macro defines, such as the implementation of a protocol, depends on the bodies around it.
+    // A module that a macro defines, such as a protocol implementation, depends on all module bodies in its file.
     for (const { name, path } of this.code.modules)
       if (path === file.path && !file.units.some(({ module }) => module === name))
         for (const unit of file.units) if (unit.kind === 'body') this.#call(nodeOf(name), unitNode(file, unit));

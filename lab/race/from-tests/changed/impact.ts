@@ -12,7 +12,7 @@ export interface ChangedFile {
   readonly namedBy: readonly string[];
 }
 
-/** Structs that other code builds and that, as an argument, determine what a call does. */
+/** Select any call that takes one of these structs: changed code may have built the struct, which determines what the call does. */
 const ectoBuilderStructs = ['Ecto.Changeset', 'Ecto.Multi', 'Ecto.Query'];
 
 /** Converts `Shop.buy` or `Shop.buy/2` to the graph node `Shop buy`. */
@@ -72,7 +72,7 @@ export class Impact {
     const { code, places } = this;
     const isSource = code.tests.includes(path) || code.modules.some((module) => module.path === path && /\.exs?$/.test(path));
     const effect = isSource ? 'code' : changeScopeOf(path, places);
-    // A file of test support that is not compiled is loaded by the test helper, which may do anything with it.
+    // Select all tests of the application: the test helper loads uncompiled support files, and may do anything with them.
     if (effect === 'tests' || (!isSource && this.#files.has(path))) {
       const application = applicationOf(path, places);
       for (const test of code.tests) if (application === undefined || applicationOf(test, places) === application) this.#addWhole(test);

@@ -2,7 +2,10 @@
 
 const segmentsOf = (path: string) => (path.split(/[?#]/)[0] ?? '').split('/').filter(Boolean);
 
-/** `route` uses router syntax: `/items/:id/*rest`. `requested` may contain the wildcards of `SourceUnit.requests`. */
+/**
+ * Whether a request may match a route. `route` uses router syntax: `/items/:id/*rest`. `requested` may contain the wildcards of
+ * `SourceUnit.requests`.
+ */
 export function mayMatch(route: string, requested: string): boolean {
   const [expected, given] = [segmentsOf(route), segmentsOf(requested)];
   for (let index = 0; index < Math.max(expected.length, given.length); index++) {

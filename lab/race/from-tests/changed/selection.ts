@@ -117,7 +117,7 @@ export class ChangeSelection {
   narrow(plan: Plan): Plan {
     const isSelected = ({ a, b }: Scenario) =>
       [a, b].some((call) => call.kind !== 'recorded' || this.#selected.has(`${call.module}.${call.function}`));
-    // Derived pairs are not listed as left out: they count as scenarios only after screening.
+    // Derived pairs are not listed as left out: they count as scenarios only after the trial runs of `screen.ts`.
     const made = plan.scenarios.filter(({ derived }) => !derived);
     const leftOut = new Map(made.flatMap((scenario) => (isSelected(scenario) ? [] : [[scenario.id, scenario.name] as const])));
     const writes = plan.writes?.map((group): WriteGroup => {

@@ -10,7 +10,7 @@ import { groupedBy, minByCost, overlaps, type Sample } from './samples';
 const maxCopiesPerRequest = 2;
 const maxChildRows = 10;
 
-/** `samples` are calls that succeeded. */
+/** Returns the best candidates that copy a row, for each operation. `samples` are calls that succeeded. */
 export function copiedRowCandidates(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
   const deciding = samples.filter(({ reads, writes, searches }) => overlaps(reads, writes) && (searches.size > 0 || reads.size > 1));
   return groupedBy(deciding, ({ request }) => request).flatMap((own) => {
@@ -20,7 +20,7 @@ export function copiedRowCandidates(samples: readonly Sample[], rowsOf: RowsOf):
         const rank = rankOf(row, sample, rows);
         if (rank === undefined) return [];
         const key = `copy ${sample.request} ${row.table}`;
-        // Prefer the call that writes the most tables: it took the branch that handles the last remaining row.
+        // Prefer the call that writes the most tables: it probably took the branch that handles the last remaining row.
         const cost = peersOf(row, sample, rows).length - 100 * sample.writes.size;
         return [{ key, kind: 'copy' as const, rank, cost, drafts: () => draftsOf(sample, index, rowsOf(sample.call)) }];
       });
@@ -57,7 +57,8 @@ function rankOf(row: Row, sample: Sample, rows: Rows): number | undefined {
 
   const shared = [...writes].filter((table) => (copied.has(table) ? hasContext && searches.has(table) : reads.has(table)));
   if (shared.length === 0 || !(hasContext || overlaps(new Set(shared), searches))) return undefined;
-  // A lock or a guard on the row, or a unique index on a reference to it, stops only a double submit.
+  // Rank a changed or locked row higher: a lock or guard on that row stops a double submit, but not a call on the copy. Neither does a
+  // unique index on a reference to the row (rank 2).
   if (overlaps(copied, alters) || locks) return 1;
   const storesReference = [...writes].some((table) => !alters.has(table)) || [...sets].some((column) => /_(?:id|by)$/.test(column));
   return storesReference && hasContext ? 2 : undefined;

@@ -7,7 +7,10 @@ import type { Sample } from './samples';
 /** Matches columns that applications use as lookup keys even without a unique index. */
 const naturalKeyPattern = /^(?:uuid|code|slug|token|reference|email|username|handle|login|sku)$/;
 
-/** Returns the copy of each row, and of the parents that a unique index forces to be copied too. Undefined if an index allows no copy. */
+/**
+ * Maps each row to its copy, including parents that must be copied to satisfy a unique index. Returns `undefined` if a unique index cannot
+ * be satisfied.
+ */
 export function copyRows(
   originals: readonly Row[],
   rows: Rows,

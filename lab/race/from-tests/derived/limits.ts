@@ -6,7 +6,10 @@ import { isId, type Row, type Rows, retargetReference } from './rows';
 import { groupedBy, type Sample } from './samples';
 import { transplant } from './transplant';
 
-/** The refusal may come from the function that inserts, or from a check that it shares with it, such as `can_create?`. */
+/**
+ * Matches rejected calls with inserting calls that run the same check query. The rejection may come from the inserting function itself, or
+ * from a separate one such as `can_create?`.
+ */
 export function limitCandidates(samples: readonly Sample[], refusals: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
   const inserting = samples.flatMap((writer) =>
     writer.checks.flatMap((check) => {

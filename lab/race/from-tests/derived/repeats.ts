@@ -1,4 +1,7 @@
-/** A call that reads what it writes may be using something up, such as a balance. `screen.ts` repeats it to find the limit. */
+/**
+ * Selects calls that read a table that they write, and so may use up something such as a balance. `screen.ts` repeats each to find the
+ * limit.
+ */
 import { functionOf, type Pair, titleOf } from '../pairs';
 import { tableName } from './rows';
 import { groupedBy, overlaps, type Sample } from './samples';
@@ -14,7 +17,10 @@ const [minRepeats, maxRepeats] = [6, 256];
 const amountOf = ({ call }: Sample): number =>
   Math.max(0, ...(call.argumentsText?.replace(/\0[^\0]*\0/g, '').match(/(?<!\w|\w-)\d{1,8}(?![\w-])/g) ?? []).map(Number));
 
-/** `samples` are calls that succeeded and wrote rows. `refusing` are the functions that rejected a call in some test. */
+/**
+ * Returns `limit` pairs that repeat one call. `samples` are calls that succeeded and wrote rows. `refusing` are the functions that rejected
+ * a call in some test.
+ */
 export function repeatsOf(samples: readonly Sample[], refusing: ReadonlySet<string>): readonly Pair[] {
   const readers = samples.filter(
     ({ call, queries, writes }) => !call.check && overlaps(new Set([...queries, ...(call.loads ?? []).map(tableName)]), writes),

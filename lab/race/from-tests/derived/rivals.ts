@@ -11,11 +11,14 @@ const maxStartStates = 4;
 interface Request extends Pick<Sample, 'writes' | 'reads' | 'queries' | 'sets'> {
   readonly name: string;
   readonly isGuarded: boolean;
-  /** Returns one sample for each distinct state of the rows that the arguments refer to. */
+  /** Returns one sample per distinct state of the rows that the arguments refer to, up to `maxStartStates`. */
   starts(): readonly Sample[];
 }
 
-/** `samples` are calls that succeeded. `refused` returns whether the sample's function rejected a call in some test. */
+/**
+ * Pairs operations of which each reads a table that the other writes. `samples` are calls that succeeded. `refused` returns whether the
+ * sample's function rejected a call in some test.
+ */
 export function rivalCandidates(samples: readonly Sample[], refused: (sample: Sample) => boolean, rowsOf: RowsOf): readonly Candidate[] {
   const readers = samples.filter((sample) => sample.reads.size > 0 && !isBookkeeping(sample));
   const requests = groupedBy(readers, ({ request }) => request).map((own) => requestOf(own, refused(own[0]), rowsOf));
@@ -24,7 +27,8 @@ export function rivalCandidates(samples: readonly Sample[], refused: (sample: Sa
   const kept = groupedBy(writers, ({ table }) => table).map((group) => group.slice(0, maxWritersPerTable));
   const byTable = new Map(kept.map((group) => [group[0]?.table, group.map(({ request }) => request)]));
   return [...new Set([...byTable.values()].flat())].flatMap((x) =>
-    // Without a cycle, in which each reads what the other writes, every interleaving equals a serial order.
+    // Require that each operation reads a table that the other writes. Without that cycle, an interleaving is unlikely to differ from a
+    // serial order.
     [...new Set([...x.reads].flatMap((table) => byTable.get(table) ?? []))].flatMap((y): Candidate[] => {
       if (x.name >= y.name || !overlaps(x.writes, y.reads)) return [];
       return [{ key: `rival ${x.name} ${y.name}`, kind: 'rival', rank: rankOf(x, y), drafts: () => draftsOf(x, y, rowsOf) }];
@@ -32,7 +36,7 @@ export function rivalCandidates(samples: readonly Sample[], refused: (sample: Sa
   );
 }
 
-/** Whether a call only does bookkeeping, such as resending a token or recording a visit, which no other call could contradict. */
+/** Guesses from column and table names whether a call only does bookkeeping, such as resending a token or recording a visit. */
 function isBookkeeping({ writes, alters, sets }: Sample): boolean {
   const columns = [...sets].map((name) => name.slice(name.lastIndexOf('.') + 1));
   const isSet = (table: string) => [...sets].some((name) => name.startsWith(`${table}.`));
@@ -69,7 +73,7 @@ function requestOf(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rows
 const isState = (name: string) => stateNamePattern.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
 const setsState = ({ sets }: Request) => [...sets].some(isState);
 
-/** The rank is lower the more evidence there is that one call makes the other be rejected. */
+/** Ranks a pair of operations. Lower means more evidence that one causes the other to be rejected. */
 function rankOf(x: Request, y: Request): number {
   const shared = [...x.sets].filter((column) => y.sets.has(column));
   if (shared.some(isState)) return 1;
@@ -79,8 +83,8 @@ function rankOf(x: Request, y: Request): number {
 }
 
 /**
- * Moves each call onto the other's rows and keeps the closer fit. If neither fits closely, keeps both: only a run shows where both calls
- * succeed.
+ * Retargets each call's arguments to the other test's rows, and keeps the direction whose rows match better. If neither matches well, keeps
+ * both: only a run shows in which one both calls succeed.
  */
 function draftsOf(x: Request, y: Request, rowsOf: RowsOf): readonly PairDraft[] {
   const onto = (hosts: Request, guests: Request) => {

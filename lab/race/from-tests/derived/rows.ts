@@ -43,7 +43,7 @@ export class Rows {
   readonly #byId = new Map<string, Row>();
   readonly #byKey = new Map<string, Required<Reference>[]>();
   readonly #children = new Map<string, Row[]>();
-  /** In the order of the snapshot. */
+  /** All rows, in snapshot order. */
   readonly #all: Row[] = [];
 
   constructor(
@@ -80,7 +80,7 @@ export class Rows {
     }
   }
 
-  /** Returns a table's rows in storage order: oldest first, unless they were updated. */
+  /** Returns a table's rows in storage order, which is roughly oldest first. */
   inTable(table: string): readonly Row[] {
     return this.#tables.get(table) ?? [];
   }

@@ -1,6 +1,6 @@
 /**
- * Samples a few recorded calls of each kind. The choice does not depend on the order of the log, and its size does not grow with the number
- * of tests.
+ * Samples a few recorded calls per function, sequence of statements and kind of arguments. Test location decides which are kept, not log
+ * order.
  */
 import { checksum } from '../../../../core/text/checksum';
 import { accessOf, skipReason, titleOf } from '../pairs';

@@ -25,7 +25,7 @@ interface SiblingMatch {
   readonly drafts: readonly PairDraft[];
 }
 
-/** `samples` are calls that succeeded. */
+/** Returns the best candidates that use a similar row, for each operation. `samples` are calls that succeeded. */
 export function siblingCandidates(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
   return groupedBy(samples, ({ request }) => request).flatMap((own) => {
     const found = own.flatMap((sample) => (overlaps(sample.reads, sample.writes) ? findSiblingMatches(sample, rowsOf) : []));

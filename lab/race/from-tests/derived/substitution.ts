@@ -10,7 +10,7 @@ export const rowIdPattern = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|\b\d{9,
 const substituteString = (text: string, substitution: Substitution): string =>
   substitution.get(text) ?? text.replace(rowIdPattern, (id) => substitution.get(id) ?? id);
 
-/** `source` is Elixir source as the agent prints terms. */
+/** Applies the substitution to the strings and integer ids in Elixir source that the agent printed. */
 export function substituteSource(source: string, substitution: Substitution): string {
   return source.replace(/"(?:[^"\\]|\\.)*"|\b\d{9,10}\b/gs, (token, at: number) => {
     if (token.startsWith('"')) return `"${substituteString(token.slice(1, -1), substitution)}"`;
@@ -68,7 +68,7 @@ function sizeAt(term: Buffer, at: number): number | undefined {
   return fixed === undefined ? undefined : 1 + fixed;
 }
 
-/** Always returns a copy, which the caller may modify. */
+/** Applies the substitution to an encoded integer or binary. Always returns a copy, which the caller may modify. */
 function substituteLeaf(leaf: Buffer, substitution: Substitution): Buffer {
   const copy = Buffer.from(leaf);
   if (leaf[0] === integerTag) {

@@ -14,7 +14,10 @@ export interface Transplant {
 
 const maxRowsCompared = 20;
 
-/** Returns `undefined` if the guest refers by id to a row of a table that is empty in the host's snapshot. */
+/**
+ * Maps the guest's rows to the host's most similar ones. Returns `undefined` if the guest refers by id to a row of a table that is empty in
+ * the host's snapshot.
+ */
 export function transplant({ call: guest, reads, alters }: Sample, host: CallEvent, rowsOf: RowsOf): Transplant | undefined {
   const [own, rows] = [rowsOf(guest), rowsOf(host)];
   const references = own.namedBy(guest);
