@@ -99,7 +99,7 @@ function wallWrites(file: FileFacts, module: ModuleDef, part: PathStep): readonl
   return writes;
 }
 
-/** The clock reading that both sides come from, where one side arrives from another node and the other is stored. */
+/** If one operand arrives from another node and the other is stored, returns the wall-clock call that both are traced to. */
 function replicatedStampOf(file: FileFacts, comparison: TimeOperation): Expr | undefined {
   const [received, stored] = receivedAndStoredTraces(file, comparison) ?? [];
   return received?.sources.find(({ found }) => stored?.sources.some((other) => other.found === found))?.found;

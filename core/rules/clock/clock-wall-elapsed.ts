@@ -22,7 +22,7 @@ import { purposeOf } from './analysis/purposes';
 import { timeCheckAt } from './analysis/time-checks';
 import { elapsedSuggestions, useMonotonicTime } from './edits/elapsed';
 
-/** Matches a public function that only reads the clock. Its results may be subtracted in another file. */
+/** Text prefilter for a public zero-arity function that starts by reading a clock. Another file may subtract its results. */
 const clockHelperPattern = /\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/;
 
 export default {

@@ -61,7 +61,7 @@ export default {
         continue;
       }
 
-      // Only its name distinguishes a long skew margin from the lease duration, or a duration from a deadline.
+      // A long skew margin can be told from the lease duration only by its name, so such a name makes the finding strict-only.
       const namesMargin = [...dependenciesOf(file, expr)].some((e) => 'name' in e && hasWord(e.name, /^(?:skew|drift)$/));
       const margin = marginIn(file, expr);
       yield {
@@ -86,14 +86,17 @@ const sharedMessage =
 const possiblySharedMessage =
   'Lease checked against the wall clock: a clock step makes it expire early or late. Add a skew margin, or use monotonic time if it stays on this node.';
 
-/** Whether other files pass in a deadline that this module never sets. It may then come from a database or from another node. */
+/**
+ * Whether the deadline is traced to no clock reading, and another file calls the checking function. The deadline may then come from a
+ * database or from another node.
+ */
 function isSetByCallers(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
   const def = functionClauseOf(file, expr)?.def;
   if (!def || !project || trace.readings.size > 0) return false;
   return project.code.callsTo(fullNameOf(def)).some(({ path }) => path !== file.path);
 }
 
-/** Whether the module also takes the deadline from somewhere that cannot be followed, so that no edit can switch its clock. */
+/** Whether the module itself may supply the deadline from a source that cannot be traced, in which case no edit can switch its clock. */
 function isOfUnknownOrigin(file: FileFacts, { expr, trace }: TimeCheck): boolean {
   const def = functionClauseOf(file, expr)?.def;
   if (!def || isOwnWallReading(trace)) return false;

@@ -62,7 +62,7 @@ function* findingsOf(file: FileFacts, topology: TopologyExpr, strategy: Strategy
   yield* missingService(file, topology, config, context);
 }
 
-/** Reports `[:hosts, [...]]` written for `[hosts: [...]]`. The list has no keys, and no strategy warns about that. */
+/** Reports `[:hosts, [...]]` written instead of `[hosts: [...]]`. The list has no keys, and no strategy warns about that. */
 function checkKeywordList(file: FileFacts, topology: TopologyExpr, config: Value): Finding | undefined {
   const items = config.kind === 'list' && !config.open ? config.items : [];
   const [key, value, ...others] = items;
@@ -219,7 +219,10 @@ function missingService(file: FileFacts, topology: TopologyExpr, config: Value |
   return [{ range: mode.expr.range, message, suggestions: () => suggestAddKeys(file, topology, ['kubernetes_service_name'], project) }];
 }
 
-/** Whether another place in the project's configuration gives this topology the key, another strategy, or something that is not known. */
+/**
+ * Whether another config entry may supply the key: it sets the key, sets this topology's strategy, or sets an enclosing value that is not a
+ * list literal.
+ */
 function mayBeSetElsewhere(file: FileFacts, topology: TopologyExpr, context: Context, key: string): boolean {
   const inside = ['topologies', topology.name, 'config', key];
   return (context.project?.config ?? []).some((entry) => {

@@ -35,7 +35,8 @@ export default {
         range: place.keyRange,
         message:
           '`Cluster.Supervisor` is never started: these topologies are unused and the nodes never connect. Add it to a supervision tree.',
-        // Only `info` if the name occurs in the text: no code refers to it, so it was commented out on purpose.
+        // No code refers to `Cluster.Supervisor`. If the name still occurs in the text, it was probably commented out on purpose, so use
+        // `info`.
         severity: context.project.code.mentions('Cluster.Supervisor') ? 'info' : 'warning',
         suggestions: () =>
           context.project?.code.mentions('Cluster.Supervisor') === false ? suggestClusterSupervisor(context.project) : [],

@@ -33,7 +33,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the file path always points into a `static` directory. */
+/** Whether the file path is built with a literal `static` directory, and no part of it is configurable or conditional. */
 function isInStaticDirectory(file: FileFacts, path: Expr): boolean {
   const parts = [...dependenciesOf(file, path)].flatMap((part) => [...dependenciesOf(file, definitionOf(file, part))]);
   const values = parts.map((part) => evaluate(file, part));

@@ -31,7 +31,7 @@ export default {
         nondeterminismReason(call) && (neverReachesState(file, call) ? harmlessReason : nondeterminismReason(call));
       for (const [why, calls] of groupCallsInApply(file, machine, causeOf)) {
         const tested = conditionValuesIn(file, machine);
-        // In a machine with local storage, a wrapped local read may belong to that storage too.
+        // If the machine has per-replica storage, a local read made through a wrapper is assumed to use that storage too.
         const hasStorage = calls.some((each) => isReplicaStorageCall(file, machine, each));
         const foreign = calls.filter((each) => !isReplicaStorageCall(file, machine, each) && !(hasStorage && each.replaces));
         const worst = foreign.length > 0 ? foreign : calls;
@@ -94,8 +94,8 @@ function conditionValuesIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Exp
 }
 
 /**
- * Whether the call's result flows only into effects and logs, or selects a module to call. That choice is treated as part of the release,
- * like the code itself.
+ * Whether the call's result flows only into effects, logs and telemetry, or selects a module to call. A configured module is assumed to be
+ * the same on every replica, like the code itself.
  */
 function neverReachesState(file: FileFacts, call: Call): boolean {
   const { sinks, open, isCut } = traceForward(file, nonStateFlow, [[call, []]]);

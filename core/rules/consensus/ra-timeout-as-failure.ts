@@ -37,7 +37,8 @@ export default {
             ? 'Non-idempotent retry after a timeout: the `:ra` command may still be applied, and run twice. Return `{:error, :timeout}`, or deduplicate by a unique id.'
             : 'Timeout treated as failure: the `:ra` command may still be applied. Return `{:error, :timeout}`, and treat the outcome as unknown.',
           silencedBy: id && { message: 'The command has a unique id.', range: id.range },
-          // Reassuring names only move the finding to the strict profile: they do not prove that the machine handles a duplicate command.
+          // Names that suggest an id, idempotence or an unknown outcome do not prove that duplicates are handled, so they make the finding
+          // strict-only instead of suppressing it.
           strict:
             hasIdLikeName(command) ||
             (results.filter(isFailure).every(namesUnknownOutcome) &&

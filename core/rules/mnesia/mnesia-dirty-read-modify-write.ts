@@ -42,7 +42,7 @@ export default {
   },
 } satisfies Rule;
 
-/** A function that nothing calls yet may get any number of callers. */
+/** Whether several processes may run the write at once. A function with no callers yet counts, since it may get any number of them. */
 function mayRunConcurrently(code: Code, file: FileFacts, write: Call): boolean {
   if (isRunByMany(code, file, write)) return true;
   return !isOneOff(file, write) && entryPointsOf(code, callSiteOf(file, write)).some(({ kind }) => kind !== 'callback');

@@ -55,17 +55,20 @@ const changedTablesIn = (file: FileFacts): readonly string[] =>
 
 interface ReplicatedTable {
   readonly range: Range;
-  /** Whether the table is created with disk copies. RAM-only tables are mostly caches, and a copy added later may be the only one. */
+  /**
+   * Whether the table is created with disk copies. If false, the finding is only `info`: RAM tables are mostly caches, and a copy from
+   * `add_table_copy` may be the table's only one.
+   */
   readonly kept: boolean;
 }
 
-/** Returns the project's first replicated table, if it is in this file. */
+/** Returns the project's first replicated table that requires no majority, if that table is in this file. */
 function firstReplicated(file: FileFacts, { code }: ProjectFacts): ReplicatedTable | undefined {
   const others = code.gather([/:mnesia|Memento/], replicationIn).filter(({ path }) => path !== file.path && roleOf(path) === 'production');
   const earlier = others.filter(({ path }) => path < file.path);
   const [own] = replicationIn(file);
   if (own.created) return earlier.some(({ created }) => created) ? undefined : own.created;
-  // Report `add_table_copy` only if no table is created as replicated, or possibly with `majority`.
+  // Report `add_table_copy` only if the project creates no replicated table, and no table that may require a majority.
   if ([own, ...others].some(({ created, mayBeProtected }) => created || mayBeProtected)) return undefined;
   return earlier.some(({ added }) => added) ? undefined : own.added;
 }

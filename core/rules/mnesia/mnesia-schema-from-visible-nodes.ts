@@ -88,7 +88,7 @@ const schemaConversionsIn = (file: FileFacts) =>
 
 const startFunctions = /^(?::mnesia\.start|Memento\.start|(?:Application|:application)\.(?:start|ensure_started|ensure_all_started))$/;
 
-/** The start of Mnesia before the call, in the same function, with nothing in between that may stop it. */
+/** Returns a call that starts Mnesia before `create` in the same clause, unless the clause or a local callee stops Mnesia in between. */
 function startBefore(file: FileFacts, create: Call): Call | undefined {
   const clause = functionClauseOf(file, create);
   if (!clause) return undefined;

@@ -24,7 +24,7 @@ export default {
   },
 } satisfies Rule;
 
-/** The first place where a table is made to require a majority. */
+/** Returns one place in the file that makes a table require a majority, preferring a table creation. Empty if there is none. */
 function majorityIn(file: FileFacts) {
   const created = tablesIn(file).find((table) => isOptionEnabled(file, table, 'majority'))?.created;
   const call = created ?? callsTo(file, [':mnesia.change_table_majority/2']).find(({ args }) => isAtom(args[1], 'true'));

@@ -44,7 +44,10 @@ const connectOrStartFunctions = [
   'Node.start',
   ':net_kernel.start',
 ];
-/** Returns the modules that open connections or start distribution. They are assumed to disconnect only their own or hidden connections. */
+/**
+ * Returns the modules that open connections or start distribution. They are assumed to close only connections that are hidden or that they
+ * opened.
+ */
 const modulesThatConnect = onceFor(
   (file: FileFacts) => new Set(callsTo(file, connectOrStartFunctions).map((call) => moduleOf(file, call))),
 );

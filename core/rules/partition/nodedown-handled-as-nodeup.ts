@@ -39,8 +39,8 @@ export default {
 } satisfies Rule;
 
 /**
- * Returns the expression that adds the node in both clauses, if every use of the node in the `:nodedown` clause also occurs in the
- * `:nodeup` clause.
+ * Returns the expression that adds the node in each clause, if every use of the node in the `:nodedown` clause, apart from tests and
+ * logging, also occurs in the `:nodeup` clause.
  */
 function copiedAddition(file: FileFacts, down: EventPattern, up: EventPattern): { readonly down: Expr; readonly up: Expr } | undefined {
   const [downClause, upClause] = [down.clause, up.clause];

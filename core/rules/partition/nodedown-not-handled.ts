@@ -35,7 +35,10 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the clause only logs, reads or messages the new node, so there is nothing to clean up on `:nodedown`. */
+/**
+ * Whether the clause leaves the state unchanged, and only logs, queries the database, calls `Process` or messages the new node. Nothing is
+ * then assumed to need cleanup on `:nodedown`.
+ */
 function storesNoNodeState(file: FileFacts, { tuple, clause }: EventPattern): boolean {
   const states = functionClauseOf(file, tuple)?.clause.patterns.slice(1) ?? [];
   const node = tuple.items[1];

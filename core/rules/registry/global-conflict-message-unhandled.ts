@@ -4,7 +4,7 @@ import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
 
-/** Resolvers of `:global` that only send a message, by the size of the tuple that they send. */
+/** Maps each `:global` resolver that notifies instead of killing to the size of the tuple that it sends. */
 const messageSizeByResolver: Readonly<Record<string, 2 | 3>> = { random_notify_name: 2, notify_all_name: 3 };
 
 export default {

@@ -174,8 +174,8 @@ function* assertedStarts(file: FileFacts, { project }: Context): Iterable<Findin
 }
 
 /**
- * A `:global` name conflicts as soon as there is a second node. Other registries may not span nodes, so they get a warning only if the
- * deployment runs several.
+ * Returns `warning` for a supervised child in a multi-node deployment, and for a `:global` name unless there is only one node. Otherwise
+ * `info`: other registries may not span nodes, and a start that depends on the node or its role may happen only once.
  */
 function severityOf(
   registry: string | undefined,

@@ -36,8 +36,8 @@ export default {
 } satisfies Rule;
 
 /**
- * Whether the process subscribes or connects to something. It then keeps working after it loses its name, while any other process goes
- * idle.
+ * Whether the module calls a `subscribe` or `connect` function. Such a process keeps working after it loses its name; others are assumed to
+ * go idle.
  */
 const subscribesOrConnects = (file: FileFacts, module: ModuleDef): boolean =>
   exprsIn(file, module).some((e) => e.kind === 'call' && /^(?:subscribe|connect)$/.test(e.name));

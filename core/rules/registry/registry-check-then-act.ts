@@ -26,7 +26,7 @@ export default {
     for (const lookup of missedLookupsIn(file, code)) {
       const { call } = lookup;
       const starts = [...lookup.calls].filter((each) => isStart(code, file, each));
-      // After the first start, ignore those in helper functions: they start other processes.
+      // After the first start, ignore starts in helper functions, which are assumed to be for other processes.
       const isHere = (each: Call): boolean => functionClauseOf(file, each) === functionClauseOf(file, call);
       const start = starts.find((each, at) => (at === 0 || isHere(each)) && harmsRaceLoser(code, file, lookup, each));
       if (!start) continue;
@@ -38,7 +38,8 @@ export default {
       const advice = registration
         ? 'Stop the new process if its registration fails'
         : 'Treat `{:error, {:already_started, pid}}` as success';
-      // One server per node starts it, and the loser only gets an error: nothing crashes or runs twice.
+      // The race is mild if one server per node does the starting and has a clause for the error: the loser neither crashes nor leaves a
+      // duplicate.
       const isMild =
         ownProcessGuardOf(file, start) && !registration && outcomesOf(file, start, alreadyStartedResult).some(({ branch }) => branch);
       yield {

@@ -47,7 +47,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Returns how many children the spec produces: one per list item if it is in a loop, otherwise one. */
+/** Returns how many children the spec produces: one per item if it is in a `for` or `map` over a known list, otherwise one. */
 function copiesOf(file: FileFacts, child: Expr): number {
   const loop = [...ancestorsOf(file, child)].find(isEnumeration);
   const [list] = loop?.kind === 'for' ? arrowValuesOf(loop) : loop?.kind === 'call' && loop.name === 'map' ? loop.args : [];

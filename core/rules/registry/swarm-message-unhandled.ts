@@ -31,7 +31,10 @@ export default {
   },
 } satisfies Rule;
 
-/** The `GenServer` that `module.function(…)` starts, itself or as the child of a supervisor. */
+/**
+ * Describes the `GenServer` that Swarm starts: the module passed to the registration, or else the only child that the passed function
+ * starts.
+ */
 function serverStartedBy(file: FileFacts, { args: [, given, name] }: Call, code: Code) {
   const module = given && definitionOf(file, given);
   if (module?.kind !== 'alias') return undefined;

@@ -41,7 +41,10 @@ export default {
   },
 } satisfies Rule;
 
-/** `:syn` calls only the resolver of its event handler. If the project does not show which module that is, any resolver counts. */
+/**
+ * Returns the location of the project's custom conflict resolver. `:syn` calls only the one in its event handler module; if that module is
+ * unknown, any resolver counts.
+ */
 function installedResolver({ code, config }: ProjectFacts): Finding['silencedBy'] {
   const settings = config.filter((entry) => entry.app === 'syn' && isInProduction(entry));
   const handlers = settings.filter(({ keys }) => keys[0] === 'event_handler').map(({ evaluated }) => textOf(evaluated));
@@ -55,7 +58,7 @@ function installedResolver({ code, config }: ProjectFacts): Finding['silencedBy'
 
 const pathIfRegistering = (file: FileFacts) => (firstSynRegistration(file) ? [file.path] : []);
 
-/** The first place of the file that registers a name with `:syn`. */
+/** Returns the file's first `:syn.register` call, or else the first `:syn` name that is given to a process at its start. */
 function firstSynRegistration(file: FileFacts): Expr | undefined {
   const [call] = callsTo(file, [':syn.register']);
   if (call || !file.text.includes(':syn')) return call;

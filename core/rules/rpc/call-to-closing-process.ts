@@ -100,7 +100,10 @@ function startBefore(file: FileFacts, call: Call, target: Expr) {
   return start && { found: moduleStartedBy(file, start), at: { path: file.path, range: start.callee } };
 }
 
-/** Returns the find-or-start calls that the clause reaches, each with the textually identical calls that lead to it. */
+/**
+ * Groups the clause's calls by source text. Returns each group (`calls`) that leads to code that finds or starts a process, with the start
+ * call (`start`).
+ */
 const startsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
   [...groupBy(callsIn(file, clause), ({ range }) => textOf(file, range)).values()].flatMap((calls) => {
     const start = exprsRunBy(file, calls.slice(0, 1)).find((e): e is Call => isStart(e) && reusesRunningProcess(file, e));

@@ -5,7 +5,7 @@ import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
 import { missingExitSuggestions } from './edits/exit';
 
-/** The reasons with which a call to a remote process can exit. */
+/** The exit reasons that a `catch` around a remote call is expected to handle. */
 const exitReasons = ['noproc', 'nodedown', 'timeout'] as const;
 
 /** Functions that wait for a process to reply. */
@@ -24,8 +24,8 @@ export default {
       if (e.kind !== 'try') continue;
       const [first] = exitClauses(e);
       const named = first && namedReasons(e);
-      // Report only if exactly one of the two is caught. With both, only a timeout is missing; with neither, the `catch` has another
-      // purpose.
+      // Report only if exactly one of `:noproc` and `:nodedown` is caught. With both, at most the timeout is missing; with neither, the
+      // `catch` has another purpose.
       if (!named || named.has('noproc') === named.has('nodedown')) continue;
       const missing = exitReasons.filter((reason) => !named.has(reason));
       const call = callsBelow(e.body).find((each) => isRemoteCall(file, each));
@@ -51,7 +51,7 @@ function exitClauses({ catch: clauses }: Try): readonly Clause[] {
   return clauses.filter(({ patterns: [kind, reason] }) => reason && isAtom(kind, 'exit'));
 }
 
-/** Returns the atoms in the exit clauses' patterns and guards. Undefined if a clause catches every exit. */
+/** Returns the atoms in the exit clauses' patterns and guards. Undefined if a clause has no atom, and so is taken to catch every exit. */
 function namedReasons(e: Try): ReadonlySet<string> | undefined {
   const named = new Set<string>();
   for (const { patterns, guard } of e.catch) {

@@ -109,7 +109,10 @@ function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefin
   return pid.kind === 'field' ? findNodeMembershipCheck(file, pid) : undefined;
 }
 
-/** Whether the Horde registration only stores data: the server also has a local name, by which it is called. */
+/**
+ * Whether the Horde registration appears only to store data: the module also starts its server under a local name, which callers presumably
+ * use.
+ */
 function registersOnlyData(file: FileFacts, registration: Expr): boolean {
   if (registration.kind !== 'call' || registration.module !== hordeRegistry) return false;
   return callsTo(file, ['GenServer.start_link']).some(

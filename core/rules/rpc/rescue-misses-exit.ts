@@ -25,7 +25,8 @@ export default {
       if (call?.kind !== 'call' || other || !failsOnlyByExit(call)) continue;
       const code = codeAround(file, undefined);
       const isProcess = blockedCallerOf(code, file, call)?.kind === 'process';
-      // LiveView and channel clients rejoin after a crash, so it is serious only if a lost node crashes all of them.
+      // LiveView and channel clients reconnect after a crash, so lower the severity for them. A tuple target is the exception: it may name
+      // another node, whose loss would crash them all.
       const rejoins = entryPointsOf(code, callSiteOf(file, call)).every((entry) => entry.kind !== 'callback' || lifetimeOf(entry));
       const fix = rescueToCatchFix(file, e);
       yield {
@@ -39,10 +40,16 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the target is a variable or field, so a process that may be gone. A named server usually lives as long as its callers. */
+/**
+ * Whether the target is a variable or field, which suggests a process that may be gone. A named server usually lives as long as its
+ * callers.
+ */
 const hasDynamicTarget = ({ args: [target] }: Call): boolean => target?.kind === 'variable' || target?.kind === 'field';
 
-/** Matches a binding that cannot raise, such as `wait = 5_000`. */
+/**
+ * Whether `e` binds a variable without a call, a field access or a binary operator, as in `wait = 5_000`. Such a binding is assumed not to
+ * raise.
+ */
 const isSimpleBinding = (e: Expr): boolean =>
   e.kind === 'match' && e.pattern.kind === 'variable' && !containsKind(e, 'call', 'field', 'binary', 'apply');
 
@@ -50,7 +57,10 @@ const exitingCallPattern = new RegExp(
   String.raw`^(?:(?:${genServerLikeModules.join('|')}|:gen_statem)\.call|GenServer\.stop|Agent\.(?:get|update|get_and_update|stop)|Task\.await(?:_many)?)$`,
 );
 
-/** Whether the call can fail only with an exit, and its arguments cannot raise either. */
+/**
+ * Whether the called function fails by exiting, and no argument or tuple item is itself a call, except one like `self()`. Other arguments,
+ * such as `state.pid`, are assumed not to raise.
+ */
 function failsOnlyByExit(call: Call): boolean {
   return exitingCallPattern.test(calledName(call)) && call.args.every(isSimpleArgument);
 }

@@ -67,7 +67,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Reports a result that is misused later: as an element of a collection, or by a caller in the file. */
+/** Reports a result that is misused later: as an element of a collection, or by a caller in the same file. */
 function misusedLater(file: FileFacts, call: Call, [first]: readonly Outcome[]): Finding | undefined {
   const holders = first?.by.kind === 'case' ? usesOfPattern(file, first.branch?.pattern) : [call];
   const misuse = misuseOf(file, holders, raisesOnTuple);

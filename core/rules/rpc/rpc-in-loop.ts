@@ -47,7 +47,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the call is in a wrapper that handles failures. Switching to a multicall would bypass that wrapper. */
+/** Whether the call is in a wrapper that may handle failures. Switching to a multicall would bypass that wrapper. */
 const isHandledByWrapper = (file: FileFacts, call: Call): boolean =>
   call.writtenIn !== undefined &&
   (enclosingRunnersOf(file, call).length > 0 || patternsMatching(file, call).some((pattern) => patternHasTag(pattern, 'badrpc')));

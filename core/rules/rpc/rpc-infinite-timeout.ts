@@ -45,7 +45,7 @@ export default {
   },
 } satisfies Rule;
 
-/** A file with more calls gets no edits: finding those that run together takes quadratic time. */
+/** A file with more calls that lack a timeout gets no edits for them, because grouping the calls by caller takes quadratic time. */
 const callLimit = 40;
 
 /**

@@ -89,7 +89,7 @@ function* checkUntrustedArguments(file: FileFacts, call: Call, indices: readonly
   };
 }
 
-/** Finds a membership test on untrusted data in the function, which is taken to be an allowlist. */
+/** Finds a membership test on any untrusted data in the clause, which is taken to be an allowlist. */
 const allowListIn = onceFor((about: FunctionClause | FileFacts, file: FileFacts): RelatedPlace | undefined => {
   const test = exprsIn(file, about).find((e) => {
     const sought =

@@ -42,7 +42,10 @@ const executedOriginsIn = onceFor((file: FileFacts): ReadonlySet<Expr> => {
   return new Set(run.flatMap((e) => originsOf(file, e).flatMap((origin) => ('at' in origin ? origin.at : []))));
 });
 
-/** Whether the file only opens client sockets. Replies from a server that it chose are trusted. */
+/**
+ * Whether the file connects TCP or TLS sockets, and neither accepts any nor opens a UDP socket. Replies from a server that the code chose
+ * are trusted.
+ */
 const isClient = (file: FileFacts): boolean =>
   callsTo(file, [':gen_tcp.connect', ':ssl.connect']).length > 0 &&
   callsTo(file, [':gen_tcp.accept', ':ssl.handshake', ':gen_udp.open']).length === 0;

@@ -55,11 +55,17 @@ function meshesIn(file: FileFacts) {
   );
 }
 
-/** Phoenix applications have `dns_cluster` whether they use it or not: it connects nodes only with a query. */
+/**
+ * Returns the non-empty `DNS_CLUSTER_QUERY` setting. Phoenix applications depend on `dns_cluster` by default, but it connects nodes only if
+ * it has a query.
+ */
 const dnsQueryOf = ({ dependencies, release }: ProjectFacts) =>
   dependencies.has('dns_cluster') ? release.find(({ name, value }) => name === 'DNS_CLUSTER_QUERY' && value !== '') : undefined;
 
-/** The deployment with the most nodes among those that run with distribution, and whose size is written in a manifest of the project. */
+/**
+ * Returns the largest replica count in the project's manifests (`most`), and that deployment's DNS query. Skips deployments with
+ * distribution turned off.
+ */
 function largestDeployment(project: ProjectFacts) {
   const { deployments } = formationOf(project);
   const sized = deployments.flatMap(({ replicas, distribution, discovery }) => {

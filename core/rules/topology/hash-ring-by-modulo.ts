@@ -32,7 +32,7 @@ export default {
 
   *check(file, { project }) {
     for (const { call, list, modulus, lacksSelf } of picksIn(file)) {
-      // Between one node and two, no scheme moves fewer keys.
+      // In a cluster of at most two nodes, no other scheme moves fewer keys.
       if (!lacksSelf && project && mostNodesOf(project) === 2) continue;
       yield {
         range: call.callee,
@@ -80,7 +80,7 @@ function rendezvousSuggestions(file: FileFacts, project: ProjectFacts | undefine
   );
 }
 
-/** The size of the largest configured cluster. */
+/** Returns the size of the largest configured cluster. `Infinity` if a workload has no known maximum. */
 function mostNodesOf(project: ProjectFacts): number {
   const containers = [...new Set(launchesIn(project).flatMap(({ container }) => container ?? []))];
   const sizes = [...groupBy(containers, ({ environment }) => environment).values()].map((together) =>

@@ -41,7 +41,10 @@ function lacksSelf(file: FileFacts, { call, ring }: RingInsertion): boolean {
   return (ring === undefined || isEmptyRing(file, ring)) && !mentionsThisNode(file, moduleOf(file, call));
 }
 
-/** Whether the list has no reader but the ring. Another one, such as a broadcast to the peers, would get the local node too. */
+/**
+ * Whether the node list is used only to fill the ring. Otherwise adding the local node would also affect another use, such as a broadcast
+ * to the peers.
+ */
 function feedsOnlyRing(file: FileFacts, list: Expr, fill: Call, steps = 6): boolean {
   if (contains(statementOf(file, list).range, fill.range)) return true;
   const [match, def] = [enclosing(file, list, 'match'), functionClauseOf(file, list)?.def];

@@ -35,7 +35,7 @@ export default {
   },
 } satisfies Rule;
 
-/** The kernel can connect to configured nodes before any application starts. */
+/** Whether the project mentions a `sync_nodes_*` kernel setting, which connects nodes before any application starts. */
 const waitsForNodes = ({ code, release }: ProjectFacts): boolean =>
   code.mentions('sync_nodes_') || release.some(({ name, value }) => `${name} ${value}`.includes('sync_nodes_'));
 
@@ -116,7 +116,10 @@ function lazyRead(file: FileFacts, child: string, spec: Expr): Expr | undefined 
   return nodeListFunctions.includes(`${module}.${name?.slice(1)}`) ? option : undefined;
 }
 
-/** Whether the list is only an initial value: the child tracks the nodes itself, or a process that monitors nodes updates it. */
+/**
+ * Whether the list is probably only an initial value: the child lists or monitors the nodes itself, or a file that monitors nodes refers to
+ * the child.
+ */
 function isUpdatedOnNodeEvents(code: Code, file: FileFacts, child: string, spec: Expr): boolean {
   const parts = [...descendants(spec)];
   if (parts.some((e) => isAtom(keywordValue(e, 'monitor_nodes'), 'true'))) return true;

@@ -26,7 +26,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
 import { hasReadingIn, isStandardLibraryCall, readingsIn, type Trace } from './time-flow';
 
-/** Matches modules that only print a value or compute with it, and never store it. */
+/** Matches modules that are assumed to print a value or compute with it, without storing it. */
 const nonStoringModules =
   /^(?:Logger|IO|:logger|:io|:telemetry|(?:Naive)?DateTime|Date|Time|Calendar|:calendar|Integer|Float|String|:lists|:maps)$/;
 
@@ -39,7 +39,7 @@ function escapingArgumentsOf(file: FileFacts, e: Expr): readonly Expr[] {
   return stays || hasAnyEffect(e, 'sets field', 'shifts time', 'subtracts time') ? [] : e.args;
 }
 
-/** The readings that are sent, persisted, or passed to another module or to a dynamic call. */
+/** Returns the wall-clock readings that are sent, persisted, or passed to a dynamic call or to another module that may store them. */
 export const escapingReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
   const patterns = patternIds(file);
   const passed = collect(file.exprs, (e) => (patterns.has(e.id) ? [] : escapingArgumentsOf(file, e)));
@@ -65,8 +65,8 @@ export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file
 });
 
 /**
- * Returns the public clauses through which a module may expose stored values. Empty for a stateless module, whose callers only hold its
- * records and pass them back, as with `grant` and `valid?`.
+ * Returns the public clauses through which a module may expose stored values. Empty for a stateless module: its callers are assumed to hold
+ * its records and pass them back, as in `Lease.valid?(Lease.grant())`.
  */
 const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly FunctionClause[] => {
   const stores =
@@ -81,8 +81,8 @@ export const returnedReadings = (file: FileFacts, module: ModuleDef): readonly C
   gettersOf(module, file).flatMap((getter) => [...readingsReturnedBy(getter, file)]);
 
 /**
- * Whether another module calls the function. For a `handle_call` clause: whether another module sends its request, directly or through a
- * client function.
+ * Whether another module appears to call the function or, for a `handle_call` clause, to send its request (directly or through a client
+ * function). Other files are checked by text search.
  */
 function isUsedByOthers(file: FileFacts, { def, clause }: FunctionClause, project: ProjectFacts | undefined): boolean {
   const { module } = def;

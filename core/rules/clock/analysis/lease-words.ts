@@ -15,7 +15,7 @@ import { isOwnWallReading } from './time-flow';
 /** Matches words for credentials and accounts, whose expiry an external party sets in wall-clock time. */
 const externalExpiryWords = /^(?:jwks|tokens?|sessions?|users?)$/;
 
-/** Whether the value is named after something whose expiry is decided elsewhere. */
+/** Whether the value, its function or its module has one of the `externalExpiryWords` in its name. */
 export function hasExternalExpiryName(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e);
   return [...accessNamesOf(file, e), clause?.def.name ?? '', moduleOf(file, e)?.name ?? ''].some((name) =>
@@ -36,7 +36,7 @@ export function isCredential(file: FileFacts, e: Expr): boolean {
   return words.some((word) => credentialWords.test(word)) && !words.some((word) => /^(?:bucket|refill(?:ed)?)$/.test(word));
 }
 
-/** Whether the value, its function or the last part of its module is named after a lease, a lock or leadership. */
+/** Whether the value, its function, the handled message or the last part of the module name refers to a lease, a lock or leadership. */
 function hasLeaseName(file: FileFacts, at: Expr, e: Expr): boolean {
   const { def, clause } = functionClauseOf(file, at) ?? {};
   const module = (moduleOf(file, at)?.name.split('.').at(-1) ?? '').replace(/Lock(?:s|er)$/, 'Lock');

@@ -1,4 +1,4 @@
-/** Checks of a wall-clock time that the module itself recorded and that stays on its node. */
+/** A check of a wall-clock time that the module itself recorded, and is not seen to send to another node or persist. */
 
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import type { RelatedPlace } from '../../../lint/rule';
@@ -54,7 +54,10 @@ function narrowToCheckedRecord(file: FileFacts, check: TimeCheck): TimeCheck {
   return readings.size > 0 ? { ...check, trace: { ...trace, readings } } : check;
 }
 
-/** Whether both operands come from a single reading, as in `now > now - 100 + ttl`. A clock step cannot affect such a check. */
+/**
+ * Whether both operands come from a single reading, as in `now > now - 100 + ttl`. Such a check is assumed to be unaffected by a clock
+ * step.
+ */
 const hasOneReading = (file: FileFacts, { now, trace }: TimeCheck): boolean =>
   new Set([...trace.readings, ...traceOf(file, now).readings]).size === 1;
 

@@ -47,14 +47,20 @@ export function hasOtherUse(file: FileFacts, module: ModuleDef, traces: readonly
   return traces.some((trace) => hasUntracedWriter(file, module, trace) || isUsedElsewhere(file, module, trace, project));
 }
 
-/** Whether the module compares the wall clock with an unnamed value of unknown origin, which may be the stored time. */
+/**
+ * Whether the module checks the wall clock against a stored value that has no field name and is not traced to one of its own readings. That
+ * value may be the time being converted.
+ */
 const checksUntracedTime = (file: FileFacts, module: ModuleDef): boolean =>
   timeChecksIn(file).some(
     ({ expr, time, trace }) =>
       moduleOf(file, expr) === module && trace.isStored && !isOwnWallReading(trace) && trace.fields.size === 0 && !isDuration(file, time),
   );
 
-/** Whether a field is set by a function that the tracer does not know, or belongs to a map that callers build and the module only updates. */
+/**
+ * Whether a field that holds the time may have writes that the tracer misses: its key is passed to an unknown function, or it belongs to a
+ * map that callers build and the module only updates.
+ */
 function hasUntracedWriter(file: FileFacts, module: ModuleDef, trace: Trace): boolean {
   const isField = (key: Expr | undefined): boolean => key?.kind === 'atom' && trace.fields.has(key.value);
   const isUntraced = (call: Call): boolean => !resultParts(file, call, []) && !setsField(call) && call.args.slice(1).some(isField);

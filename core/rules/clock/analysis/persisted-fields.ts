@@ -11,8 +11,8 @@ import type { ProjectFacts } from '../../../project/project';
 import { isStandardLibraryCall, shiftedTime, wallReadingIn } from './time-flow';
 
 /**
- * Whether the field that `read` accesses exists only in memory. A database column, or a field that another module sets, may be stored, sent
- * or displayed, so it must remain a date. Sharing a name with such a field matters only if the value may come from it.
+ * Whether the field `name`, accessed by `read`, exists only in memory and can therefore hold monotonic time. False if its value may come
+ * from a database column of that name, or from a field that another module writes.
  */
 export function isInMemoryOnly(file: FileFacts, read: Expr, name: string, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, read);

@@ -1,4 +1,4 @@
-/** Where a module checks a time against the wall clock, and which checks share a reading. */
+/** Finds where a module checks a time against the wall clock, and which checks share a clock reading. */
 
 import { addToGroup, collect, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';

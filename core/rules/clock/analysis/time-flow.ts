@@ -55,7 +55,7 @@ const maxTracedParts = 1000;
 const writerLimit = 28;
 const nestingLimit = 20;
 
-/** Whether the value is always a wall-clock time that its own module has read. */
+/** Whether the trace reaches a wall-clock reading and has no external or unknown source. Literal defaults are allowed. */
 export const isOwnWallReading = ({ readings, isExternal, isUnknown }: Trace): boolean => readings.size > 0 && !isExternal && !isUnknown;
 
 const traceCacheOf = onceFor((_: FileFacts) => ({ known: new Map<Expr, Trace>(), open: new Set<Expr>() }));
@@ -263,7 +263,7 @@ const updatesIn = onceFor((module: ModuleDef, file: FileFacts) => {
 export const publicResultsOf = ({ functions }: ModuleDef): readonly Expr[] =>
   functions.filter(({ kind, callback }) => kind === 'def' && callback === undefined).flatMap(resultsOfFunction);
 
-/** The results of public functions that put a value into a map or a tuple. */
+/** Returns the results of public functions that are `Map.put` calls or untagged tuples. */
 const returnedCollections = onceFor((module: ModuleDef, file: FileFacts): readonly Expr[] =>
   publicResultsOf(module)
     .map((result) => definitionOf(file, result))

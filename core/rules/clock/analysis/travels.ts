@@ -49,7 +49,7 @@ export function findCrossNodeUse(file: FileFacts, at: Expr, trace: Trace, projec
   );
 }
 
-/** Whether the deadline is a date that clients hand to a server, and nothing connects that server with another node. */
+/** Whether the checked time arrives in a `handle_call` request, and there is no evidence that the server talks to another node. */
 export function staysInLocalServer(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, expr);
   if (!module || !trace.isRequested || trace.readings.size > 0 || ownRegistration(file, module, project)) return false;
@@ -63,8 +63,8 @@ const remoteServersIn = (file: FileFacts): readonly string[] =>
 const usesAgent = onceFor((module: ModuleDef, file: FileFacts) => callsIn(file, module).some((call) => call.module === 'Agent'));
 
 /**
- * Finds an expression that uses the time as a field of a public struct. A struct of this file is private if the time is set but never
- * returned, or the file has an `@opaque` type.
+ * Finds an expression that uses the time as a field of a public struct. A struct defined in this file counts as private if the module
+ * records the time but never returns it, or if the file has an `@opaque` type.
  */
 function publicFieldIn(file: FileFacts, module: ModuleDef, { fields, readings }: Trace, makers: readonly FunctionDef[]): Expr | undefined {
   const isState = readings.size > 0 && makers.length === 0;

@@ -1,4 +1,4 @@
-/** Edits for a difference of two wall-clock readings. */
+/** Edits that switch a difference of two wall-clock readings to monotonic time. */
 
 import { bindingOf, boundTo, usesOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';

@@ -20,7 +20,10 @@ const title = 'Use a hybrid logical clock';
 /** The suggestion is not offered for more writes than this. */
 const writeLimit = 20;
 
-/** `part` is the field or tuple element that holds the timestamp, and `writes` are the wall-clock values written to it. */
+/**
+ * Suggests making each write's timestamp later than that of the copy it replaces. `part` is the field or tuple element that holds the
+ * timestamp, and `writes` are the wall-clock values written to it.
+ */
 export function hybridClockSuggestions(
   file: FileFacts,
   comparison: TimeOperation,
@@ -87,8 +90,8 @@ function hybridClockEdit(file: FileFacts, write: Expr, { code, mayBeNil }: Previ
 }
 
 /**
- * Adds a tie-breaker so that all nodes pick the same copy when timestamps are equal: the `node` field if there is one, otherwise the whole
- * term.
+ * Adds a tie-breaker to a comparison such as `a.time > b.time`, so that all nodes pick the same copy when timestamps are equal: the `node`
+ * field if every write sets one, otherwise the whole term.
  */
 function breakTies(file: FileFacts, { expr, left, right }: TimeOperation, writes: readonly Expr[]): readonly TextEdit[] {
   if (expr.kind !== 'binary' || left.kind !== 'field' || right.kind !== 'field') return [];

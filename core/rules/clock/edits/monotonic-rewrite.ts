@@ -45,7 +45,7 @@ export function unitCodeAt(file: FileFacts, unit: Expr, place: Expr): string | u
   return values.size === 1 ? [...values][0] : undefined;
 }
 
-/** The unit in which `DateTime.add/3`, `DateTime.diff/3` or `:timer.now_diff/2` counts. */
+/** Returns the time unit of a call such as `DateTime.add/3`, `DateTime.diff/3` or `:timer.now_diff/2`, or undefined if it is unknown. */
 function unitOfCall(call: Call): string | undefined {
   const { module, name, args } = call;
   const unit = args[name === 'to_unix' ? 1 : 2];

@@ -91,7 +91,10 @@ function unshiftedTimeOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
   return unshiftedTimeOf(file, time, shifts);
 }
 
-/** Reads `expiry_monotonic` in place of `expiry`, and sets it where the module builds the lease. A lease without the new field raises. */
+/**
+ * Suggests checking a new field such as `expiry_monotonic` instead of `expiry`, and setting it where the module builds the lease. The
+ * edited check fails on a lease that lacks the field. A time passed as a bare parameter becomes `{:monotonic, time}` instead.
+ */
 function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): Suggestion | undefined {
   const module = moduleOf(file, check.expr);
   const shifts: Expr[] = [];
@@ -154,13 +157,16 @@ export function commentAbove(file: FileFacts, e: Expr, comment: string): TextEdi
   return insertAt(file.text.lastIndexOf('\n', start - 1) + 1, `${indentation}# ${comment}\n`);
 }
 
-/** Whether the write is a value of a map literal, and a reading that is shifted at most once. */
+/** Whether `write` is the value of a key-value pair, and is a wall-clock reading with at most one duration added or subtracted. */
 function isReadingInMap(file: FileFacts, write: Expr): boolean {
   const value = boundTo(file, write) ?? write;
   return parentOf(file, write)?.kind === 'pair' && wallReadingIn(file, definitionOf(file, shiftedTime(file, value) ?? value)) !== undefined;
 }
 
-/** The atom that names the field which `e` reads: in `lease[:expiry]`, `Map.get(lease, :expiry)` or the pattern that binds it. */
+/**
+ * Returns the key of the field that `e` reads: `:expiry` in `lease[:expiry]`, in `Map.get(lease, :expiry)` or in the pattern that binds
+ * `e`.
+ */
 function keyOf(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'access') return e.key;
   if (e.kind === 'call') return e.module === 'Map' && /^(?:get|fetch!)$/.test(e.name) ? e.args[1] : undefined;
@@ -174,7 +180,9 @@ function fieldNameOf(file: FileFacts, e: Expr): string | undefined {
   return e.kind === 'field' ? e.name : key?.kind === 'atom' ? key.value : undefined;
 }
 
-/** Makes `time` read the new field in a way that raises where it is missing. */
+/**
+ * Rewrites `time` to read the new field without a default, or tags a parameter as `{:monotonic, time}`. Returns false if that is not safe.
+ */
 function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, field: string, edits: TextEdit[]): boolean {
   const name = fieldNameOf(file, time);
   const holder = time.kind === 'call' ? time.args[0] : 'subject' in time ? time.subject : undefined;

@@ -83,7 +83,10 @@ export function systemTimeSuggestions(file: FileFacts, value: Expr, write: Call,
   return [{ ...label, class: 'fix', edits: readings.map((reading) => toSystemTime(file, reading)) }];
 }
 
-/** A reading that is also used for measuring stays monotonic, and is converted where the date is needed. */
+/**
+ * Suggests system time for a monotonic value that is used as a date. Switches the clock call if `e` is its only use; otherwise adds
+ * `System.time_offset` to `e`, so that other uses stay monotonic.
+ */
 export function dateSuggestions(file: FileFacts, e: Expr, reading: Call): readonly Suggestion[] {
   if (isOnlyUse(file, e) && definitionOf(file, e, 1) === reading) {
     return suggestFix('Use the system time', toSystemTime(file, reading));

@@ -25,7 +25,10 @@ const secondAndSuffixByUnit: Readonly<Record<string, readonly [number, string]>>
   ':nanosecond': [1_000_000_000, 'ns'],
 };
 
-/** Makes the holder give up its lease early. In code that frees or takes the leases of others, the same margin would do harm. */
+/**
+ * Suggests a margin that makes the holder give up its lease early. Not offered in code that frees or takes over other holders' leases,
+ * where expiring early would do harm.
+ */
 export function skewSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
   const { expr, now } = check;
   const [reading = readingOf(file, now)] = traceOf(file, now).readings;

@@ -1,4 +1,4 @@
-/** How long a node waits for its jobs and requests when it stops. */
+/** Finds the drain timeouts: how long a stopping node waits for its running jobs and requests. */
 
 import { roleOf } from '../../../analysis/sources/file-role';
 import { definitionOf } from '../../../analysis/values/data-flow';

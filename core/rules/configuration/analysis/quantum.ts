@@ -1,4 +1,4 @@
-/** Quantum: the schedulers of a project, and the jobs that are meant for one node. */
+/** Finds a project's Quantum schedulers, and the jobs that should run on only one node. */
 
 import { defineCallSearch, findInFunction, placeOf } from '../../../analysis/calls/call-graph';
 import { hasExternalEffect } from '../../../analysis/calls/external-effects';

@@ -9,7 +9,7 @@ import { type Clause, type Expr, pairsOf } from '../../../elixir/ir';
 import { environmentBit, environmentOf, environmentsAt } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 
-/** Whether the topology is for tests, or for development where the file has another one for production. */
+/** Whether the topology is used only in tests, or is not used in production and the file defines another topology. */
 export function isDevOrTestTopology(file: FileFacts, topology: TopologyExpr): boolean {
   const stages = topology.environment === 'test' ? environmentBit('test') : stagesAt(file, topology.options);
   return stages === environmentBit('test') || ((stages & environmentBit('prod')) === 0 && topologiesIn(file).length > 1);

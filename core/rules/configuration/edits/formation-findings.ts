@@ -1,4 +1,4 @@
-/** Converts the cluster formation problems that `core/project/formation` detects into findings. */
+/** Reports the cluster formation problems from `core/project/formation` as findings. */
 
 import type { FileFacts } from '../../../elixir/facts';
 import { suggestFix } from '../../../lint/edits/code';

@@ -32,7 +32,10 @@ function addToConfig(file: FileFacts, topology: TopologyExpr, pairs: readonly st
   return topology.strategy && addItemAfter(file.text, topology.strategy.range, `config: [${pairs.join(', ')}]`);
 }
 
-/** Returns a tab stop for a missing option. A basename defaults to the project's only release; anything else to `System.fetch_env!/1`. */
+/**
+ * Returns a tab stop for a missing option. A node basename defaults to the release name if there is exactly one release; anything else
+ * defaults to `System.fetch_env!/1`.
+ */
 function optionPlaceholder(key: string, project: ProjectFacts | undefined): PlaceholderValue {
   const [release, other] = project?.releaseNames ?? [];
   if (baseNames.includes(key) && release && !other) return { code: `"${tabStop(release)}"`, request: `Check \`${key}\`.` };

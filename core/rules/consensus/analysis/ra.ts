@@ -1,4 +1,4 @@
-/** `:ra`: which modules are state machines, and what runs inside their deterministic part. */
+/** Shared analysis for the `:ra` rules: state machines, the calls that their `apply/3` runs, server starts and commands. */
 
 import { clausesOf, definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { originsOf } from '../../../analysis/values/origins';

@@ -25,7 +25,10 @@ import { literalCommands } from '../analysis/ra';
 
 const isApply = ({ def }: FunctionClause): boolean => def.name === 'apply' && def.arity === 3;
 
-/** Replaces all calls of one cause: a machine that mixes two clocks is worse than before. */
+/**
+ * Suggests replacing the calls with `meta.system_time` or `meta.index`. Replaces all of them or none, because a machine that mixes two
+ * clocks is worse than before.
+ */
 export function metaSuggestions(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): readonly Suggestion[] {
   const isClock = calls.every(clockOf);
   // `meta.system_time` is constant during a command, so it cannot replace two clock reads that measure a duration.

@@ -20,8 +20,8 @@ import type { Label } from '../../../text/labels';
 import type { TextEdit } from '../../../text/positions';
 
 /**
- * Adds a `start_ra_system` helper, and calls it through `use`. Like `:ra.start/0` it returns `:ok` or raises, but it does not restart a
- * running system.
+ * Suggests adding a `start_ra_system` helper; `use` builds the edit that calls it. Like `:ra.start/0`, the helper returns `:ok` or raises,
+ * but it does not restart a running system.
  */
 function withSystemStart(file: FileFacts, near: Call, label: Label | string, use: (call: string) => TextEdit): readonly Suggestion[] {
   const name = freshName(file, near, 'start_ra_system');

@@ -14,8 +14,8 @@ import { tabStop } from '../../../lint/suggestion';
 const unknownOutcome = tabStop('{:error, :timeout}');
 
 /**
- * Suggests a `{:timeout, _}` clause, but only if the function already returns errors. Otherwise callers would drop the error tuple or
- * mistake it for the reply, and exiting instead would be the same crash.
+ * Suggests a `{:timeout, _}` clause if the `case` ends its function and already returns errors. Otherwise callers would drop the new error
+ * tuple or mistake it for the reply. A clause that exits would be no better than the current crash.
  */
 export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonly Suggestion[] {
   const isLast = isLastStatement(file, branch) && endsFunction(file, branch);

@@ -64,7 +64,7 @@ function parse(text: string): ReadonlyMap<string, LibraryModule> {
   return found;
 }
 
-/** Returns, in source order, the calls and captures of functions that are missing from every library version the project may use. */
+/** Returns, in source order, the calls and captures of functions that are missing from every checked version of their library. */
 export function unknownFunctions(file: FileFacts, context: Context): readonly UnknownFunction[] {
   const found: UnknownFunction[] = [];
   const known = libraryModules();
@@ -75,7 +75,7 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
     const exports = mergeExports(versions.map((v) => v.exports));
     if (versions.length === 0 || exports.get(at.name)?.includes(arity) || expectsMissingFunction(file, at)) return;
     const candidates = [...exports].flatMap(([name, arities]) => (arities.includes(arity) ? name : []));
-    // Another version may have the same function with one more argument.
+    // Do not treat a wrong arity as a typo: another version may export the function with that arity.
     const basis = exports.has(at.name) ? 'absent' : basisOf(at.name, candidates, `${module}.${at.name}` in adviceByInventedFunction);
     if (!isReportable(coverage, basis)) return;
     found.push({ coverage, at, module, name: at.name, arity, library: library.library, versions: versions.map((v) => v.version), exports });
@@ -93,7 +93,10 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
 /** Matches compiler-generated functions, which are never reported. */
 const generatedFunctionPattern = /^(?:__\w+__|module_info|behaviour_info)$/;
 
-/** Returns the listed versions to check against: the project's version, else the nearest, else all. Empty if the table does not apply. */
+/**
+ * Returns the versions in the export table to check against: the project's version if listed, else its neighbours. Returns all of them for
+ * OTP or an unlocked version, and none if the table does not apply.
+ */
 function versionsIn(
   project: ProjectFacts | undefined,
   module: string,
@@ -135,7 +138,8 @@ const exportCheckedNamesIn = onceFor((file: FileFacts) => {
 });
 
 /**
- * Whether the code expects that the function may be missing: it tests `function_exported?`, rescues the error, or sets `no_warn_undefined`.
+ * Whether the code expects that the function may be missing: the file tests `function_exported?`, the call rescues the error, or the module
+ * sets any `no_warn_undefined`.
  */
 function expectsMissingFunction(file: FileFacts, at: Call | Capture): boolean {
   const asked = exportCheckedNamesIn(file);

@@ -32,7 +32,7 @@ export function addTypeSuggestions(options: Expr): readonly Suggestion[] {
   return first ? [{ class: 'fix', title: `Pass crdt: ${mapType}`, edits: [insertAt(first.range.start, `crdt: ${mapType}, `)] }] : [];
 }
 
-/** Suggests the `DeltaCrdt` function for a call made on the type module, such as `DeltaCrdt.AWLWWMap.put/3`. */
+/** Suggests the `DeltaCrdt` function to use instead of a call on the type module: `DeltaCrdt.put/3` for `DeltaCrdt.AWLWWMap.put/3`. */
 export function typeCallSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
   if (call.local || call.applied) return [];
   const written = writtenModuleOf(file, call);

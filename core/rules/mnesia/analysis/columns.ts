@@ -12,7 +12,7 @@ import type { Call, Expr } from '../../../elixir/ir';
 export function independentlySetColumns(file: FileFacts, row: Expr, read: Call): readonly number[] | undefined {
   const set = new Set<number>();
   let at = definitionOf(file, row);
-  // A helper gets the old row as a parameter, so `dependsOn` cannot tell which columns it computes from that.
+  // A helper receives the old row as a parameter, so `dependsOn` cannot tell which columns it derives from the read.
   if (functionClauseOf(file, at) !== functionClauseOf(file, read)) return undefined;
   while (at.kind === 'call' && at.name === 'put_elem' && at.args.length === 3) {
     const [before, index, value] = at.args;

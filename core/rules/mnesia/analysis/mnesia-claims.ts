@@ -1,4 +1,7 @@
-/** Finds claims: a row is written because a dirty read found it missing or free, and callers that find it taken are refused. */
+/**
+ * Finds claims: a row is written because a dirty read found it missing or free, and either the writer does further work or callers that
+ * find the row taken are refused.
+ */
 
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { OperationSite } from '../../../analysis/stores/helper-calls';

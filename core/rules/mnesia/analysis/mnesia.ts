@@ -197,7 +197,10 @@ const readingTransactions = onceFor(
   (file: FileFacts) => new Set(callsTo(file, [':mnesia.read', ':mnesia.wread']).map((call) => transactionAround(file, call))),
 );
 
-/** Whether code of the project, or a library, reacts when Mnesia finds that it was partitioned. */
+/**
+ * Whether the project appears to handle Mnesia partitions: it names `:inconsistent_database` or a known healer, or depends on `unsplit` or
+ * `reunion`.
+ */
 export const healsPartitions = ({ code, dependencies }: ProjectFacts): boolean =>
   ['inconsistent_database', ...healers].some((word) => code.names(word)) || ['unsplit', 'reunion'].some((name) => dependencies.has(name));
 

@@ -89,7 +89,7 @@ function transactionEdits(
   const statements = activity ? undefined : sectionOf(file, [read, write])?.statements;
   if (!statements) return undefined;
   const wrapped = () => wrapInTransaction(code, file, statements, read, write, inlined);
-  // Wrapping a claim nests the transaction in its branch, which does not change that transaction's result.
+  // For a claim, fall back to wrapping all the statements. The existing transaction becomes a nested one, which returns the same result.
   return transaction ? (moveIntoTransaction(file, statements, read, transaction) ?? (isClaim && wrapped())) : wrapped();
 }
 
@@ -143,7 +143,7 @@ function moveIntoTransaction(file: FileFacts, statements: readonly Expr[], read:
   return [removeWithSpaceAfter(file, range), replaceCode(file, rest, `${codeOf(file, range, moved)}\n${codeOf(file, rest, inside)}`)];
 }
 
-/** `activity(:transaction, …)` returns the result of the function and exits on an abort, as the dirty activities do. */
+/** Turns a dirty activity into `activity(:transaction, …)`, which likewise returns the function's result and exits on an abort. */
 function asTransaction(file: FileFacts, activity: Call): readonly TextEdit[] {
   const [first] = activity.args;
   if (!first) return [];
@@ -194,7 +194,10 @@ function lockingEdits(code: readonly Expr[], read: Call, isNew = true): readonly
 
 const sideEffectFunctions = /^(?:Kernel\.(?:send|spawn\w*)|Process\.send\w*|File\.\w+!?|:ets\.(?:insert|delete|update)\w*)$/;
 
-/** A side effect would be repeated, and a `catch` would intercept the exit with which Mnesia restarts a transaction. */
+/**
+ * Whether `e` is unsafe in a transaction that Mnesia may retry: a side effect or `receive` would be repeated, and a `catch` would intercept
+ * the exit that triggers the retry.
+ */
 function isUnsafeToRetry(e: Expr): boolean {
   if (e.kind !== 'call') return e.kind === 'receive' || (e.kind === 'try' && e.catch.length > 0);
   const acts = hasAnyEffect(

@@ -82,7 +82,10 @@ export function findConnectElsewhere(code: Code, site: CallSite): CallSite | und
 
 const loopsIn = (file: FileFacts) => file.exprs.filter(isEnumeration).map(({ range }) => range);
 
-/** Whether the cookie is set for a single node. False if one cookie serves a loop over nodes, which is how a node joins its own cluster. */
+/**
+ * Whether the cookie appears to be set for a single node. False if the connection is in a loop and `set` is outside that loop, which is how
+ * a node joins its own cluster.
+ */
 export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: Call | undefined, dial: CallSite): boolean {
   const places = [placeOf(dial), ...(direct ? [{ path: file.path, range: direct.callee }] : [])];
   return !places.some(({ path, range }) =>
@@ -90,7 +93,9 @@ export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: C
   );
 }
 
-/** Returns the argument of `direct` that holds the node to connect to. */
+/**
+ * Returns the argument of `direct` that holds the node to connect to. `direct` is the connecting call `dial`, or a call that leads to it.
+ */
 export function targetNodeOf(direct: Call, dial: CallSite): Expr | undefined {
   if (connectFunctions.includes(calledName(direct))) return direct.args[0];
   const step = stepAt(dial);

@@ -44,7 +44,7 @@ export function monitorsNodesOtherwise(file: FileFacts, module: ModuleDef): bool
   return ownCallsTo(file, others, module).length > 0;
 }
 
-/** Patterns of node events in the clauses of the module: `handle_info`, `handle_event`, `receive`, and functions that they call. */
+/** Returns the `:nodeup` and `:nodedown` tuple patterns in any clause of the module. */
 export function eventPatternsOf(file: FileFacts, module: ModuleDef): readonly EventPattern[] {
   const clauses = exprsIn(file, module).filter((e) => e.kind === 'clause');
   return clauses.flatMap((clause) =>

@@ -1,4 +1,4 @@
-/** Sets a cookie for one node instead of all. */
+/** Suggests setting the cookie for one node instead of replacing the default cookie. */
 
 import { type Binding, bindingsUsedIn } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';

@@ -20,7 +20,7 @@ function ignoreEvents(file: FileFacts, { clause }: FunctionClause, events: reado
   return insertAt(end, gap + clauses.join(newline));
 }
 
-/** Returns a fix that appends no-op `handle_info/2` clauses for the unhandled events. */
+/** Returns a fix that appends no-op `handle_info/2` clauses to a GenServer. Undefined if the module would then ignore every `:nodedown`. */
 export function ignoreEventsFix(
   file: FileFacts,
   module: ModuleDef,

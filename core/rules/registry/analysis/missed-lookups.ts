@@ -22,7 +22,8 @@ function missOf(file: FileFacts, call: Call): { readonly registry: string | unde
 }
 
 /**
- * Returns the branches that run on a miss, and the outcomes. If a branch turns the miss into a literal such as `:error`, follows that too.
+ * Returns the branches that run when the lookup finds no process, and how that result is handled. If a branch returns a literal such as
+ * `:error`, also follows that literal.
  */
 function onMiss(file: FileFacts, call: Call, shape: Shape) {
   const absent = (['undefined', 'nil', 'false'] as const).find((atom) => atom === shape) ?? 'empty';

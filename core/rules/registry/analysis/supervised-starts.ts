@@ -16,7 +16,7 @@ import { lookupOf, nameSharingOf, placeOfClusterName } from '../../../project/us
 import { contains, type Range } from '../../../text/positions';
 import { restartOf } from './restarted-children';
 
-/** The places at which supervisors start the module on every node. */
+/** Returns where supervisors list the module as a child, outside tests and singleton wrappers. Every node is assumed to start these. */
 export function staticChildren(project: ProjectFacts, module: string): readonly ChildPlace[] {
   return (project.children.get(module) ?? []).filter((place) => roleOf(place.path) !== 'test' && !isUnderSingleton(project, place));
 }
@@ -94,7 +94,10 @@ function clausesExpectingDuplicateIn(file: FileFacts): readonly Range[] {
   return [...clauses, ...called].map(({ clause }) => clause.range);
 }
 
-/** Returns the tail calls of `start_link/1` that pass on a name supplied by the caller. */
+/**
+ * Returns the `start_link` tail calls in the module's `start_link/1` that may pass on the caller's name: their last argument is a variable,
+ * or has a `name:` read from options.
+ */
 export const startsWithGivenName = (file: FileFacts, module: ModuleDef): readonly Call[] =>
   resultsOfFunction(findFunction(module, 'start_link', 1)).filter((e): e is Call => e.kind === 'call' && isGivenName(file, e));
 

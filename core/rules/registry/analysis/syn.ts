@@ -61,7 +61,7 @@ export function possibleResultsOf(file: FileFacts, clause: FunctionClause): Read
   });
 }
 
-/** Returns the conditions that decide whether `e` becomes the result. */
+/** Returns the conditions of the enclosing `if`, `case` and `cond` that decide whether `e` becomes the result. */
 function conditionsOf(file: FileFacts, e: Expr): readonly Expr[] {
   return [...branchesAround(file, e)].flatMap(({ branch, within }): readonly Expr[] => {
     const [first, ...others] = resultsOf(branch);

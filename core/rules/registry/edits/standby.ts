@@ -19,9 +19,9 @@ import { startsWithGivenName } from '../analysis/supervised-starts';
 type Edits = readonly (TextEdit | undefined)[];
 
 /**
- * Suggests returning a task that exits when the other process does, so that the supervisor calls `start_link` again. Requires a permanent
- * child.
- * `result` is what `start_link` now returns for a taken name: the start call itself, or a clause's last expression.
+ * Suggests that `start_link`, when the name is taken, starts a task that exits when the name's owner does. The supervisor then calls
+ * `start_link` again, provided that the child is permanent.
+ * `result` is the expression currently returned for a taken name: the start call itself, or a clause's last expression.
  */
 export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Call, result: Expr, singletons = 1): readonly Suggestion[] {
   if ((restartOf(module) ?? 'permanent') !== 'permanent') return [];

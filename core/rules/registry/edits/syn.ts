@@ -6,7 +6,7 @@ import { replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 
-/** The variables of `{pid, meta, time}` for both processes. */
+/** Returns the pid and time variable names in the resolver's two `{pid, meta, time}` parameters. */
 function entriesOf({ clause }: FunctionClause): readonly { readonly pid: string; readonly time: string | undefined }[] {
   const nameOf = (e: Expr | undefined) => (e?.kind === 'variable' && !e.name.startsWith('_') ? e.name : undefined);
   return clause.patterns.slice(2).flatMap((entry) => {

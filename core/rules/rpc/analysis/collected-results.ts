@@ -17,7 +17,7 @@ export interface Misuse {
 const truthTestCallPattern = /^Enum\.(?:all\?|any\?|count|filter|reject|find|split_with)$/;
 const aggregateCallPattern = /^(?:Enum\.(?:sum|product|concat|join)|:lists\.(?:sum|append))$/;
 
-/** Whether a function names `:badrpc`. */
+/** Whether the function or file contains the atom `:badrpc`. */
 export const namesBadrpc = onceFor((about: CodeUnit | FileFacts, file: FileFacts) => exprsIn(file, about).some((e) => isAtom(e, 'badrpc')));
 
 /**

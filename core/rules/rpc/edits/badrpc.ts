@@ -1,4 +1,4 @@
-/** Handles the failure of `:rpc.call` before its result is used, and repairs a `{:badrpc, _}` clause for `:erpc.call`. */
+/** Edits that handle a failed `:rpc.call` before its result is used, and that repair a dead `{:badrpc, _}` clause on `:erpc.call`. */
 
 import { enclosingRunnersOf } from '../../../analysis/calls/call-graph';
 import { resultsOf } from '../../../analysis/values/data-flow';
@@ -43,7 +43,10 @@ function suggestBadrpcClause(
   );
 }
 
-/** Suggests a `{:badrpc, _}` clause for a `case`. If the function has no error result, reuses that of the "not found" clause. */
+/**
+ * Suggests a `{:badrpc, _}` clause for a `case`. If the function returns no errors, the new clause copies the constant result of the "not
+ * found" clause.
+ */
 export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: Case, project?: ProjectFacts): readonly Suggestion[] {
   const reason = freshName(file, call, 'reason');
   const miss = branching.clauses.find(({ patterns }) => /^(?:error|nil|undefined|not_found)$/.test(atomOrTagOf(patterns[0]) ?? ''));

@@ -1,4 +1,4 @@
-/** Catches the exit of a call to a process that may be gone. */
+/** Edits that catch the exit of a call to a process that may be gone. */
 
 import { callBehind, usesOfPattern } from '../../../analysis/values/bindings';
 import { resultsOf } from '../../../analysis/values/data-flow';
@@ -95,7 +95,7 @@ export function rescueToCatchFix(file: FileFacts, { body, rescue }: Try): Fix | 
   const [clause, ...others] = rescue;
   const pattern = clause?.patterns[0];
   if (pattern?.kind !== 'variable' || others.length > 0) return undefined;
-  // An exit reason is not an exception struct, so the fix is safe only if the variable is just passed on in a tuple.
+  // An exit reason is not an exception struct, so offer the fix only if the variable is just passed on in a tuple.
   if (usesOfPattern(file, pattern).some((use) => parentOf(file, use)?.kind !== 'tuple')) return undefined;
   const keyword = rescueAsCatch(file, body, pattern);
   return keyword && { title: 'Replace rescue with catch :exit', edits: [keyword, insertAt(pattern.range.start, ':exit, ')] };

@@ -1,4 +1,4 @@
-/** Where a suggestion can handle a failed call, and what it can return then without moving the crash to a caller. */
+/** Determines where a suggestion can handle a failed call, and which result it can return without moving the crash to a caller. */
 
 import { sameFileCallers, someCallPath } from '../../../analysis/solver/call-paths';
 import { usesVariableBoundIn } from '../../../analysis/values/bindings';
@@ -112,8 +112,8 @@ function timerRestartCode(file: FileFacts, skipped: readonly Expr[]): string | u
 }
 
 /**
- * Whether the function may return `{:error, reason}`: it already returns `:ok` or `:error` results or has no outside callers, and no caller
- * in the file would crash.
+ * Whether an edit may make the function return `{:error, reason}`: its name and spec allow that, it already returns `:ok` or `:error`
+ * results or has no outside callers, and its local callers accept the error.
  */
 function mayReturnError(file: FileFacts, def: FunctionDef, project: ProjectFacts | undefined): boolean {
   const isTagged = resultsOfFunction(def).some((e) => /^(?:ok|error)$/.test(atomOrTagOf(e) ?? ''));

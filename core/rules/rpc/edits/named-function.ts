@@ -114,7 +114,7 @@ function fromForwardingClosure(file: FileFacts, { clauses, range }: Fn): NamedFu
     : { title: sendByNameTitle, module, name: body.name, args, edits: [] };
 }
 
-/** Whether `e` contains no calls, and so has the same value on both nodes. */
+/** Whether `e` consists only of literals, variables and field accesses, so that either node can evaluate it. */
 const isData = (e: Expr): boolean =>
   isOneOf(
     e.kind,

@@ -31,7 +31,7 @@ function remoteFunctionOf(call: Call): string {
   return name?.kind === 'atom' ? name.value : '';
 }
 
-/** Whether the call asks if a process is alive: then a timeout must not count as "no". */
+/** Whether the remote function has `alive` in its name. A timeout must then not be taken to mean that the process is dead. */
 const checksLiveness = (call: Call): boolean => /alive/.test(remoteFunctionOf(call));
 
 /** Whether the caller chooses the remote function, so that no single timeout fits. */
@@ -128,21 +128,30 @@ const handledTimeoutTitle = 'Add a timeout and handle it';
 
 const clauseFor = ({ clauses }: Case, value: Shape): Clause | undefined => clauses.find((clause) => clauseMatches(clause, value) !== false);
 
-/** Whether `{:badrpc, :timeout}` would go from a variable into a collection or a function of Erlang or `Enum`. */
+/**
+ * Whether the result is bound to a variable that is used only in lists or as an argument of Erlang or `Enum` functions, which would treat
+ * `{:badrpc, :timeout}` as data.
+ */
 function isTakenForData(file: FileFacts, call: Call): boolean {
   const [, , ...uses] = resultOccurrencesOf(file, call);
   const takesData = (by: Expr | undefined) => by?.kind === 'list' || (by?.kind === 'call' && /^(?::|Enum$)/.test(by.module ?? ''));
   return uses.length > 0 && uses.every((use) => takesData(parentOf(file, use)));
 }
 
-/** Whether another function would be given `{:badrpc, :timeout}` in place of the data, and none of its clauses expects that. */
+/**
+ * Whether the result is never matched, and is passed to a function that is not seen to mention `:badrpc`. That function would treat
+ * `{:badrpc, :timeout}` as data.
+ */
 function isPassedOnUnchecked(file: FileFacts, call: Call): boolean {
   const uses = usesOfValue(file, call);
   const takesData = (by: Expr): boolean => by.kind === 'call' && by.module !== 'Kernel' && !isLogging(by) && !namesAtom(file, by, 'badrpc');
   return !uses.some(({ kind }) => kind === 'matched') && uses.some((use) => use.kind === 'operand' && takesData(use.by));
 }
 
-/** Whether the function computes with the replies of `:erpc.multicall` and never looks at an error: a slow node would be left out silently. */
+/**
+ * Whether the clause uses the replies of `:erpc.multicall` and never mentions `:error`. With a timeout, a slow node would be left out
+ * silently.
+ */
 function dropsFailures(file: FileFacts, call: Call): boolean {
   const own = functionClauseOf(file, call)?.clause;
   const isComputedWith = usesOfValue(file, call).some(({ kind }) => kind === 'operand');
@@ -151,7 +160,7 @@ function dropsFailures(file: FileFacts, call: Call): boolean {
 
 const namesAtom = (file: FileFacts, code: Expr, atom: string): boolean => exprsRunBy(file, [code]).some((e) => isAtom(e, atom));
 
-/** Adds a clause for `{:erpc, :timeout}` to an enclosing `catch` that handles other failures but not this one. */
+/** Adds a clause for `{:erpc, :timeout}` to an enclosing `catch` that returns `{:error, _}` for other failures but misses this one. */
 function catchTimeout(file: FileFacts, call: Call): TextEdit | undefined {
   const around = enclosing(file, call, 'try', 'fn');
   const last =

@@ -12,7 +12,7 @@ import { libraries } from '../../../libraries/index';
 import { cookieReads } from '../../../libraries/phoenix';
 import { isOneOf } from '../../../text/one-of';
 
-/** Where the data comes in. `signed` data was verified or decrypted with a key, so nobody without the key wrote it. */
+/** Where the data comes from. `signed` data was verified or decrypted with a key, so only a holder of the key can have written it. */
 export type InputSourceKind = 'socket' | 'request' | 'queue' | 'signed';
 
 const untrustedDataFlow = defineFlow<InputSourceKind>('data from outside', {
@@ -60,7 +60,9 @@ const taintPropagatingPattern =
 /** Fields of a connection that hold what the client sent. */
 const requestFields = /^(?:params|body_params|query_params|path_params|cookies|req_cookies|query_string|req_headers|path_info)$/;
 
-/** Matches `<<131, 90, data::binary>>`, where the code itself sets the type of the decoded term. */
+/**
+ * Matches a binary such as `<<131, 90, data::binary>>`, where the code itself writes the version byte and the type tag of the encoded term.
+ */
 const fixesTermType = (e: Expr): boolean =>
   e.kind === 'bitstring' && e.items[0]?.kind === 'integer' && e.items[0].value === 131 && e.items[1]?.kind === 'integer';
 

@@ -75,7 +75,10 @@ function isInBody(file: FileFacts, e: Expr): boolean {
   return functionClauseOf(file, e) !== undefined;
 }
 
-/** Edits only files that can fail on a missing variable: shell scripts, Compose files, and the `vm.args` template of firmware. */
+/**
+ * Replaces the cookie with a required `RELEASE_COOKIE`. Edits only files that can fail on a missing variable: shell scripts, Compose files,
+ * and the `vm.args` template of Nerves firmware.
+ */
 function replaceCookieInManifest(
   project: ProjectFacts,
   { name, path, range }: ProjectFacts['release'][number],

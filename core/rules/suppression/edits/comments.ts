@@ -7,7 +7,9 @@ export function replaceBy(range: Range, newText: string): Fix {
   return { title: `Replace with ${newText}`, safety: 'unsafe', edits: [{ range, newText }] };
 }
 
-/** Removes the rule's id from the comment, or the whole comment if none of its rules suppresses anything. */
+/**
+ * Removes the rule's id from the comment. Removes the whole comment if each of its rules is unused, or unknown with no likely correction.
+ */
 export function removeRuleFix(text: string, suppression: Suppression, rule: SuppressedRule): Fix {
   if (suppression.rules.every(({ effect, nearest }) => effect === 'unused' || (effect === 'unknown rule' && nearest === undefined))) {
     return { title: 'Remove this suppression', edits: [{ range: wholeComment(text, suppression.range), newText: '' }] };

@@ -1,4 +1,4 @@
-/** Hash rings, and the nodes that are put into them. */
+/** Finds the calls that add nodes to a hash ring, and determines whether the local node is among those nodes. */
 
 import { bindingOf, callBehind } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
@@ -58,7 +58,7 @@ function iteratesOver(file: FileFacts, node: Expr, list: Call): boolean {
   return source?.from === 'element' && source.path.length === 0 && definitionOf(file, source.expr) === list;
 }
 
-/** Whether the ring is certainly created in this function, with no initial nodes. */
+/** Whether the ring is traced to a constructor call that has no initial nodes. Nodes that are added afterwards are ignored. */
 export function isEmptyRing(file: FileFacts, ring: Expr): boolean {
   const source = bindingOf(file, ring)?.source;
   if (source?.from === 'accumulator') return source.path.length === 0 && isEmptyRing(file, source.initial);

@@ -17,8 +17,8 @@ const isNodeList = (e: Expr): boolean =>
   e.kind === 'call' && nodeListFunctions.includes(calledName(e)) && !e.args.some((arg) => isAtom(arg, 'this'));
 
 /**
- * Traces a value to the node lists that are read when it is built. Skips closures, fallbacks, stores, and lists to which other nodes are
- * added.
+ * Traces a value back to the node list calls that run when the value is built. Skips closures, fallbacks, stores, and a node list that is
+ * concatenated with a non-literal list.
  */
 const eagerReads = defineFlow('node lists that are read at once', {
   limit: 200,

@@ -1,4 +1,4 @@
-/** Replaces a pick by `hash modulo size` with rendezvous hashing: the node with the highest hash of key and node. */
+/** Replaces node selection by `hash modulo size` with rendezvous hashing, which selects the node with the highest hash of `{key, node}`. */
 
 import { type FileFacts, functionClauseOf, isInCapture } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';

@@ -23,7 +23,10 @@ export function connectAllSuggestions(file: FileFacts, nodes: Expr): readonly Su
   return [];
 }
 
-/** Copies the timer call into the failure clause, unless its result is stored or it uses the failed step's result. */
+/**
+ * Suggests copying the timer call into the failure clause, unless the timer's result is stored or its arguments are bound inside the `case`
+ * or `with`.
+ */
 export function rescheduleSuggestions(file: FileFacts, timer: Call, failed: Clause): readonly Suggestion[] {
   const branch = parentOf(file, failed);
   const first = statementsOf(failed.body)[0];
