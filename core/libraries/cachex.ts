@@ -1,4 +1,4 @@
-/** Cachex: caches that are local to a node by default. */
+/** Cachex, whose caches are local to a node by default. The description below also covers ETS. */
 import type { Functions, Library, Packages } from './library';
 import { type AnyCondition, localCopy, type PartKind } from './part';
 

@@ -1,4 +1,4 @@
-/** Ecto's database functions. Entries for `Ecto.Repo` apply to every Repo of the project. */
+/** Ecto: its database functions, query modules and partition behaviour. Entries for `Ecto.Repo` apply to every Repo of the project. */
 import type { Functions, Packages } from './library';
 import { needsDatabase, type PartKind } from './part';
 import { postgres } from './postgres';
@@ -42,7 +42,7 @@ export const packages: Packages = { ecto: { requirement: '~> 3.14' }, ecto_sql: 
 
 export const ectoFunctions = /(?:^|\.)Repo\.|^Ecto\./;
 
-/** Modules whose functions return a query, a changeset or a row of the same schema as their first argument. */
+/** Matches modules whose functions are assumed to return a query, changeset or row of the same schema as their first argument. */
 export const schemaKeepers = /Repo$|^Ecto\.(?:Query|Changeset)$/;
 
 export const storesWithOwnRule = ['Ecto.Repo', 'Ecto.Multi'];

@@ -1,4 +1,4 @@
-/** Distributed Erlang: its scaling limits, and the built-in functions for nodes, processes and messages. */
+/** Distributed Erlang and OTP: scaling limits, standard behaviours, and the built-in functions for nodes, processes and messages. */
 import type { Hover } from './hover';
 import type { Behaviours, Functions, Replacements } from './library';
 import type { PartKind } from './part';

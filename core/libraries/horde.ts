@@ -64,7 +64,7 @@ export const functions: Functions = [
 
 export const packages: Packages = { horde: { cluster: true, version: '0.10.0', requirement: '~> 0.10', recoversInMs: 20_000 } };
 
-/** Names in the source that indicate that Horde's members are set after startup. */
+/** Identifiers whose presence in the source suggests that Horde's members are set after startup. */
 export const joining = ['set_members', 'join_hordes', 'NodeListener'];
 
 const missingMembersCases: PartKind['cases'] = [

@@ -6,7 +6,7 @@ import { type DetectionPattern, type PartKind, purposes } from './part';
 import { advisoryLock } from './postgres';
 import { ra } from './ra';
 
-/** Libraries that guarantee a single lock holder or a single job run during a partition. */
+/** The alternatives to recommend for components that can have one owner on each side of a partition. */
 export const singleHolderLibraries = [advisoryLock, oban, ra];
 
 const customElectionKind: PartKind = {

@@ -1,4 +1,4 @@
-/** libcluster 3: its strategies, their configuration keys, and common mistakes in both. */
+/** libcluster 3 and libcluster_postgres: strategies, configuration keys, and common mistakes in both. */
 import type { Packages } from './library';
 
 /** The `config:` keys that a strategy reads. The strategy ignores all other keys. */

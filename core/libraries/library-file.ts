@@ -17,15 +17,15 @@ export interface LibraryFile {
   /** Maps a library module to the naming convention of project modules that have its functions: `Ecto.Repo` to `/Repo$/`. */
   readonly usualNames?: Readonly<Record<string, RegExp>>;
   readonly behaviours?: Behaviours;
-  /** Maps a callback to the parameter that carries external input. With `key`, only that field of the parameter does. */
+  /** Maps a callback to the parameter that carries external input. If `key` is set, the input is that field of the parameter. */
   readonly inputs?: Readonly<Record<string, { index: number; from: 'socket' | 'request' | 'queue'; key?: string }>>;
-  /** Modules that only compute values. Summaries leave their calls out. */
+  /** Modules whose functions are treated as free of side effects. Summaries omit calls to them. */
   readonly pureModules?: readonly string[];
   /** Stores that have a dedicated rule for lost updates. */
   readonly storesWithOwnRule?: readonly string[];
   /**
-   * Plugs and children that can keep sessions on one node. They do so if their `store:` option equals `store`, or if none of the `unless`
-   * options or settings is given. `below` is the key that those settings are nested under.
+   * Plugs and children that can store sessions on one node. Sessions count as node-local if the `store:` option equals `store`, or if none
+   * of the options or settings listed in `unless` is set. `below` is the config key that those settings are nested under.
    */
   readonly sessions?: Readonly<Record<string, { advice: string; store?: string; unless?: readonly string[]; below?: string }>>;
 }

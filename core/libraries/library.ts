@@ -31,7 +31,10 @@ export interface Package {
   readonly bootsApartMs?: number;
   /** The drill timings apply only if the project's source matches this pattern. */
   readonly waitsOnlyWith?: RegExp;
-  /** The external service that a project with this package runs. */
+  /**
+   * The kind of external service that a project with this package is assumed to have. Similar services share a value: MySQL counts as
+   * `postgres`.
+   */
   readonly service?: 'postgres' | 'store' | 'redis' | 'etcd' | 'kafka';
 }
 
@@ -45,7 +48,10 @@ export interface Behaviour {
   readonly isProcess?: true;
   /** Whether the behaviour's module has `call` and `stop` functions that exit like those of `GenServer`. */
   readonly isServer?: true;
-  /** Set if many processes run the callbacks concurrently: a short-lived one per `request`, `job` and so on, or a long-lived `pool`. */
+  /**
+   * Set if many processes run the callbacks concurrently. Names what each process serves (`request`, `job`), or is `pool` for long-lived
+   * workers.
+   */
   readonly per?: string;
   /** The `use` argument that also adopts the behaviour: `live_view` in `use MyAppWeb, :live_view`. */
   readonly usedAs?: string;
@@ -56,16 +62,16 @@ export interface Behaviour {
 }
 
 /**
- * A table of library functions. `names` is space-separated, and each name also covers its `!` variant. `join` matches any arity and
- * `join/3` only one. The first matching row wins. A child `{Module, options}` counts as `start_link`. Rows for a module such as
- * `Nebulex.Cache` apply to the project modules that `use` it.
+ * A table of library functions. `names` is space-separated. In an Elixir module, each name also covers its `!` variant. `join` matches any
+ * arity and `join/3` only one. The first row that matches the arity and package version wins. A child `{Module, options}` counts as
+ * `start_link`. Rows for a module such as `Nebulex.Cache` apply to the project modules that `use` it.
  */
 export type Functions = readonly (readonly [module: string, does: LibraryEffect, names: string, how?: Omit<LibraryFunction, 'does'>])[];
 
 export type LibraryEffect =
   | `${'reads' | 'inserts' | 'changes' | 'declares'} rows`
   | 'transaction'
-  /** Runs its function argument under mutual exclusion. */
+  /** Runs its function argument under a lock or in a transaction, or is itself an atomic update. */
   | 'isolates'
   | 'takes lock'
   /** A cache holds per-node copies of data. A store is the source of truth. */
@@ -136,11 +142,11 @@ export interface LibraryFunction {
   /** Whether the store is typically written only once, at startup. */
   readonly settled?: true;
   /**
-   * A phrase for how the arguments from `key` or `value` onwards leave the VM: `is written to disk`. Not needed for broadcasts and remote
-   * calls.
+   * Set if the arguments from `key` or `value` onwards leave the VM: a phrase for messages, such as `is written to disk`. Not needed for
+   * broadcasts and remote calls.
    */
   readonly leaves?: string;
-  /** Whether the arguments after `value` stay in the VM. */
+  /** Whether `leaves` excludes the arguments after `value`. */
   readonly onlyValue?: true;
   /**
    * Set if `value` is a command, `[verb, key, …]`. `reads` lists the verbs that read the key. `writes` maps each verb that overwrites it to

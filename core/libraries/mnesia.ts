@@ -155,7 +155,8 @@ export const parts: readonly PartKind[] = [
         ...replicatedTableKind,
         when: [
           ...copyTypes.map((given) => ({ given, is: 'several nodes' })),
-          // Joining nodes shares only the schema. Pow's cache adds a copy of its table too.
+          // Joining nodes replicates only the schema, so that does not count. Pow's cache also copies its table when given
+          // `extra_db_nodes`.
           { calls: ':mnesia.add_table_copy', notFor: ':schema' },
           { calls: 'Memento.Table.create_copy' },
           { given: 'extra_db_nodes' },

@@ -65,5 +65,5 @@ export const otherPlugins =
 /** Engines whose default notifier is `Oban.Notifiers.PG`. All others default to `Oban.Notifiers.Postgres`. */
 export const enginesWithoutPostgres: readonly string[] = ['Oban.Engines.Lite', 'Oban.Engines.Dolphin'];
 
-/** The named groups for `unique: [states: …]` that include `executing`. The other one is `:scheduled`. */
+/** The named groups for `unique: [states: …]` that include `executing`. The only group without it is `:scheduled`. */
 export const groupsWithExecuting: readonly string[] = ['all', 'incomplete', 'successful'];

@@ -35,7 +35,10 @@ export interface PartKind extends Pick<Library, 'partition' | 'needs'> {
   /** Whether to hide the kind in projects that run on a single node. */
   readonly onlyInCluster?: true;
 
-  /** A more cautious heading, used if no part satisfies `unless`. `premise` tells the reader what evidence was or was not found. */
+  /**
+   * A fallback heading for when the detected parts may not really be of this kind. `unless` is the condition that confirms the kind: if any
+   * part meets it, the normal heading is used. `premise` states the evidence.
+   */
   readonly unproven?: {
     readonly unless: AnyCondition;
     readonly heading: string;
@@ -82,7 +85,7 @@ export interface DetectionPattern {
   readonly name?: string | readonly string[];
   readonly when?: AnyCondition;
   readonly unless?: AnyCondition;
-  /** Matches inherit the variant of the parts that earlier patterns found, if those all share one. */
+  /** If all parts found by earlier patterns have the same variant, parts found by this pattern get that variant too. */
   readonly likeTheOthers?: true;
   /** Whether the pattern applies only if the earlier patterns find nothing. */
   readonly isFallback?: true;
@@ -112,7 +115,7 @@ const partPreset = (purpose: PartKind['purpose'], consistency: Consistency | und
 });
 const needsDatabaseText = 'Available if the database is reachable';
 
-// Presets for common behaviours: `{ ...library, ...copyPerSide, id, heading, found }` is a complete `PartKind`.
+// Presets for common behaviours: `{ ...library, ...processPerSidePreset, id, heading, found }` is a complete `PartKind`.
 /** For libraries that start a process, and restart it on the side of a partition that lost it. */
 export const copyPerSide = partPreset('one holder', 'one-per-side', 'Runs its own copy', 'Runs its own copy', 'One copy is stopped');
 /** For plain name registries, where each side of a partition can register the same name. */

@@ -1,7 +1,7 @@
-/** Partisan 5: its configuration keys, and common mistakes in them. */
+/** Partisan 5: its membership functions, its configuration keys, and common mistakes in those keys. */
 import type { Functions, Packages } from './library';
 
-/** Keys of `config :partisan` that are read; every other one is ignored. */
+/** The keys of `config :partisan` that Partisan reads. It ignores all others. */
 export const partisanKeys: ReadonlySet<string> = new Set(
   `acceptor_pool_size binary_padding broadcast broadcast_mods causal_labels channel_fallback channels connect_disterl connection_interval
    connection_jitter connection_ping disable_fast_forward disable_fast_receive disterl_enabled distance_enabled egress_delay exchange_selection

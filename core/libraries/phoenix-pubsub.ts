@@ -105,7 +105,7 @@ export const parts: readonly PartKind[] = [
   pubsubServerKind,
 ];
 
-/** A tracker drops a silent replica after 30 s. */
+/** `recoversInMs` allows for the 30 s after which a tracker drops a silent replica. */
 export const packages: Packages = {
   phoenix_pubsub: {
     version: '2.2.0',

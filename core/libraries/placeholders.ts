@@ -1,6 +1,6 @@
 /**
- * Placeholder names in the manual's commands, mapped to the library modules that identify the project's real equivalent: by its `use`, or
- * by the module that starts it.
+ * Maps each placeholder module in the manual's commands to the libraries that identify the project's real module: the one that `use`s the
+ * library or, in `placeholdersByStart`, the name that the library is started with.
  */
 
 export const placeholdersByUse: Readonly<Record<string, readonly string[]>> = {

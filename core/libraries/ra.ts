@@ -179,7 +179,7 @@ export const trackedMembers: PartKind = {
   needs: ['Remove a member only when it is gone for good: a partition looks the same as a crash.'],
 };
 
-/** Functions that block until the command has committed. */
+/** Functions that block until the command commits, fails or times out. */
 export const commands = [':ra.process_command'];
 
 export const unawaitedCommands: PartKind = {

@@ -64,7 +64,7 @@ export const redisLock: PartKind = {
   needs: redis.needs,
 };
 
-/** A `SET … NX` that no nearby name identifies as a lock. It could also be a deduplication marker. */
+/** The kind for a `SET … NX` with no lock-like name nearby. The key could be a lock or a deduplication marker. */
 export const redisClaim: PartKind = {
   ...redisLock,
   id: 'redis-claim',

@@ -49,10 +49,10 @@ export function releaseSeriesOf(version: string): string {
   return first === '0' ? `0.${second}` : first;
 }
 
-/** The version of a requirement that allows only one: `== 1.2.3` or `1.2.3`. */
+/** Returns the version that a requirement pins (`== 1.2.3` or `1.2.3`), or undefined for a range. */
 export const pinnedVersionOf = (requirement: string): string | undefined => /^\s*(?:==\s*)?(\d+\.\d+\.\d\S*)\s*$/.exec(requirement)?.[1];
 
-/** Whether a Mix requirement allows a version above this one. */
+/** Whether a Mix requirement allows a version newer than `version`. An unparsable requirement is assumed to. */
 export function allowsNewerThan(requirement: string, version: string): boolean {
   const allows = (clause: string): boolean => {
     const [, operator = '==', bound] = /^(~>|[<>]=?|[!=]=)?\s*(\d+(?:\.\d+)*)/.exec(clause.trim()) ?? [];

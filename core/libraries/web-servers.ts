@@ -26,7 +26,7 @@ export const takingNames = /^(?:GenServer|GenStage|Agent|DynamicSupervisor|Task\
 /** Matches code that reads an endpoint's configuration, which exists only while the endpoint runs. */
 export const usingEndpoint = /Endpoint\.[a-z]|[(, ][\w.]*Endpoint[,)]|~p"|(?:Routes|Helpers)\.\w+_(?:url|path)\(/;
 
-/** Code that stops a web server from taking requests. */
+/** Matches source text that may stop a web server from accepting requests. */
 export const draining =
   /drain(?!_queue|_jobs)|suspend_listener|stop_listener|terminate_child|Supervisor\.stop|ThousandIsland\.stop|Cowboy\.shutdown/i;
 
@@ -42,7 +42,9 @@ export interface DrainKind {
   readonly byDefault: { readonly package: string; readonly seconds: number };
 }
 
-/** Phoenix's socket drainer is not listed: by default it pauses only between batches of 10,000 channels. */
+/**
+ * The libraries that drain at shutdown. Phoenix's socket drainer is omitted: by default it pauses only between batches of 10,000 channels.
+ */
 export const drains: readonly DrainKind[] = [
   { of: 'jobs', name: 'Oban', key: 'shutdown_grace_period', byDefault: { package: 'oban', seconds: 15 } },
   {

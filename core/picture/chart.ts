@@ -33,7 +33,7 @@ const rowHeight = 18;
 const summaryHeight = 24;
 const maxTitleLength = 24;
 
-/** The plot widths, in pixels, for which picture.css has a container query. The first is the minimum width. */
+/** The minimum plot width in pixels, followed by the container-query breakpoints of picture.css. */
 const plotWidths = [300, 400, 500, 620, 760, 900] as const;
 
 export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: string): string {
@@ -84,7 +84,7 @@ function placeLanes(lanes: readonly Lane[], start: number): readonly PlacedLane[
   });
 }
 
-/** Truncates a long title. Modules, tuples and strings lose their start, because their end is what distinguishes them. */
+/** Truncates a long title. Module names, tuples and strings are cut at the start, because they differ at the end. */
 function truncateTitle(title: string): string {
   const characters = [...title];
   if (characters.length <= maxTitleLength) return title;
@@ -101,7 +101,7 @@ function line(classes: string, x1: number, y1: number, x2: number, y2: number): 
   return `<line class="${classes}" x1="${percent(x1)}" y1="${y1}" x2="${percent(x2)}" y2="${y2}"/>`;
 }
 
-/** The rectangle belongs to the titles' SVG, and is wide enough to extend under the plot. */
+/** Draws a lane's background. The rectangle is part of the title column's SVG, and is wide enough to extend under the plot. */
 function laneBackground({ top, bottom }: PlacedLane): string {
   return `<rect class="lane" y="${top + 2}" width="2000" height="${bottom - top - 4}"/>`;
 }
@@ -155,7 +155,7 @@ function spansView(spans: readonly Span[], y: number, scale: Scale): string {
     .join('');
 }
 
-/** Sentinel for an urgent span that is too narrow for any label. The span is widened to fit its glyph. */
+/** Replaces the label of a failure span that is too narrow for any text. The span is drawn wider, to fit its glyph. */
 const glyphChip = Symbol();
 
 function spanView(span: Span, y: number, scale: Scale): string {

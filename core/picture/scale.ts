@@ -39,7 +39,9 @@ export function scaleOf(scene: Scene, steps: readonly number[]): Scale {
   return { percent: (at) => (100 * drawn(Math.min(to, Math.max(from, at)))) / length, ticks, skipped };
 }
 
-/** Moves ascending percentages apart until they are `distance` from each other, each as little as possible. */
+/**
+ * Moves ascending percentages as little as possible to keep them `distance` apart. Uses a smaller gap if they would not fit into 0 to 100.
+ */
 export function spreadApart(wanted: readonly number[], distance: number): readonly number[] {
   const gap = Math.min(distance, 100 / wanted.length);
   const runs: { count: number; start: number }[] = [];

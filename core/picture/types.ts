@@ -154,6 +154,6 @@ export interface Picture {
   readonly failures: readonly Failure[];
   readonly scenarios: readonly Scenario[];
   readonly scenes: readonly Scene[];
-  /** Sentences on what was watched and what was not. */
+  /** Sentences that describe which parts of the application the drill did and did not monitor. */
   readonly coverage: readonly string[];
 }

@@ -26,7 +26,7 @@ interface Conjunction {
   readonly isNegated?: boolean;
 }
 
-/** Undefined means that the condition depends on something other than the environment and settings. */
+/** A branch condition. Undefined if it cannot be modelled, for example because it depends on more than the environment and settings. */
 export type BranchTest = Comparison | Conjunction | undefined;
 
 /** Evaluates a test with three-valued logic. Returns undefined if the outcome is unknown. */
@@ -64,7 +64,7 @@ export function testsOfFunction(file: FileFacts, def: FunctionDef): ReadonlyMap<
   return testsOfClauses(file, clauses, subjects ?? []);
 }
 
-/** The tests for clauses whose patterns are matched against the subjects. */
+/** Returns, for each clause, the test under which matching `subjects` selects it. Empty if no subject is known. */
 export function testsOfClauses(file: FileFacts, clauses: readonly Clause[], subjects: readonly (TestSubject | undefined)[]) {
   return firstMatchTests(subjects.some(Boolean) ? clauses : [], ({ patterns, guard }) => {
     const bound = new Map(patterns.flatMap((pattern, at) => (pattern.kind === 'variable' ? [[pattern.name, subjects[at]] as const] : [])));

@@ -31,7 +31,7 @@ export interface ProjectInput {
   readonly recorder?: Recorder | undefined;
 }
 
-/** Builds the project's facts. Never throws: missing or malformed files just leave facts unknown. */
+/** Builds the project's facts. A missing or malformed file leaves the affected facts unknown. */
 export function buildProject(input: ProjectInput): ProjectFacts {
   const { answer, read } = memoOf(() => factsOf(input));
   return Object.assign(answer, { read });
@@ -270,8 +270,8 @@ function clusterSizeOf(
 }
 
 /**
- * Returns the location of `package:` if the project is a library. A project with a release, an image or replicas is an application even so,
- * and so is an umbrella that forms a cluster.
+ * Returns the location of `package:` if the project is a library. Returns undefined if the project is also deployed: it has a release, an
+ * image or replicas, or is an umbrella that forms a cluster.
  */
 function findLibraryDeclaration(mixes: readonly MixFile[], project: Omit<ProjectFacts, 'read'>): Place | undefined {
   const [published] = mixes.flatMap(({ mix, path }) => (mix.packageRange ? { path, range: mix.packageRange } : []));

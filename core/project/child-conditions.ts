@@ -15,7 +15,9 @@ import type { ChildPlace, ProjectFacts } from './project';
  */
 export type StartCondition = 'build' | 'node' | 'role';
 
-/** Returns the kind of condition under which the child or its supervisors start, or undefined if they always start. */
+/**
+ * Returns the kind of condition under which the child or its supervisors start, or undefined if none is found within `hops` supervisors.
+ */
 export function startConditionOf(project: ProjectFacts, place: ChildPlace, hops = 3): StartCondition | undefined {
   const own = project.code.gatherIn(place.path, conditionalChildren).find(({ start }) => start === place.range.start);
   if (own && (own.readsMore || own.settings.some((key) => isSetAtBoot(project, key)))) return own.namesRole ? 'role' : 'node';
@@ -48,7 +50,7 @@ const conditionalChildren = (file: FileFacts) =>
 /** Collects the conditions between a child spec and its supervisor, following variables and calls within the file. */
 function conditionsOf(file: FileFacts, child: Expr): readonly Expr[] {
   const callsOf = sameFileCallers(file).callers;
-  // Follow only values with a single use: a child used in both branches of a condition always starts.
+  // Follow only values with a single use: a child with several uses may be started in both branches of a condition.
   const callers = (e: Expr): readonly Expr[] =>
     [...[...ancestorsOf(file, e)].map((above) => (above.kind === 'match' ? usesOfPattern(file, above.pattern) : [])), callsOf(e)]
       .filter((uses) => uses.length === 1)

@@ -1,4 +1,4 @@
-/** Finds the modules in supervisors' child lists, however the file builds those lists. */
+/** Finds the modules in supervisors' child lists, following variables, list operations and helpers within the file. */
 
 import { bodiesOf, branchEndsOf, definitionsOf } from '../analysis/values/data-flow';
 import { type Flow, traceBack } from '../analysis/values/flow/backward';
@@ -33,7 +33,7 @@ export const childListFunctions: readonly string[] = [
   '?.supervise',
 ];
 
-/** The module that a child specification starts, and its argument. A map and `worker/2` give a list of arguments instead. */
+/** Returns the module that a child spec starts, and its argument. For a map spec or `worker/2`, `argument` is the whole argument list. */
 export function specPartsOf(spec: Expr): { readonly module: string; readonly argument: Expr | undefined } | undefined {
   if (spec.kind === 'call' && spec.name === 'child_spec')
     return spec.module && spec.module !== 'Supervisor' ? { module: spec.module, argument: spec.args[0] } : undefined;
@@ -75,7 +75,7 @@ function startsOtherModule(body: Expr, module: string): boolean {
 const childFlow: Flow<never> = {
   limit: Number.POSITIVE_INFINITY,
   through(file, e, path) {
-    // Each value of an attribute counts: it may be set in branches, or accumulate.
+    // Follow every value assigned to a module attribute, since it may be set in branches or accumulate.
     const written = e.kind === 'attribute' ? moduleOf(file, e)?.attributes.get(e.name) : undefined;
     const values = written ?? branchEndsOf(e) ?? definitionsOf(file, e);
     return [...withPath(values, path), ...(path.length > 0 ? partsOfList(e, values.length > 0) : partsOfChild(e))];

@@ -132,7 +132,7 @@ export function settingOf(
   return found;
 }
 
-/** Whether a setting is under no condition, except for the one that selects its environment. */
+/** Whether a setting has no enclosing condition, other than one that selects its Mix environment. */
 export const isUnconditional = ({ conditions, environment, path }: ConfigEntry): boolean =>
   conditions <= (environment !== undefined && environmentsOfPath(path) !== environmentBit(environment) ? 1 : 0);
 

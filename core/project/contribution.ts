@@ -57,7 +57,7 @@ export const hasClusterSignsInCode = (code: Code): boolean => code.gather([clust
 
 const hasClusterSignsIn = (file: FileFacts): readonly boolean[] => [clusterSignsIn(file).length > 0];
 
-/** Literal lists of hosts or of voting members. */
+/** Returns the literal lists of hosts or Raft voters in production code. */
 export const nodeListsInCode = (code: Code): readonly NodeList[] => code.gather([nodeListPattern], nodeListsIn);
 
 type NodeList = Place & { readonly nodes: readonly string[] };
@@ -99,7 +99,7 @@ function nodeListsIn(file: FileFacts): readonly NodeList[] {
   });
 }
 
-/** Literal cookies of Distillery's `rel/config.exs`. */
+/** Returns the literal cookies in Distillery's `rel/config.exs`. */
 export const cookiesIn = (file: FileFacts): MixFacts['cookies'] =>
   (file.calls.get('?.set') ?? [])
     .flatMap(({ args }) => args)

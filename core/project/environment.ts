@@ -30,7 +30,7 @@ export function environmentOf(set: Environments): Environment | undefined {
 export const isInProduction = ({ environment }: { readonly environment?: Environment | undefined }): boolean =>
   environment === undefined || environment === 'prod';
 
-/** Whether a dependency with this `only:` option is included in production. */
+/** Whether a dependency with this `only:` option may be in production. Any environment other than dev and test counts. */
 export const isForProduction = (only: readonly string[] | undefined): boolean =>
   only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
 

@@ -5,8 +5,8 @@ import { isOneOff } from './formation/problem';
 import type { ProjectFacts } from './project';
 
 /**
- * The evidence that a project runs as a cluster. `signs`: its nodes communicate. `package`: it is a library, which others may run in a
- * cluster. `none`: nothing suggests a second node.
+ * The evidence that a project runs as a cluster. `signs`: its code, dependencies or deployment suggest connected nodes. `package`: it is a
+ * library, which others may run in a cluster. `none`: neither applies, or it is deployed as a single instance.
  */
 export type ClusterEvidence = 'signs' | 'package' | 'none';
 
@@ -42,7 +42,7 @@ const hasSeveralRoles = onceFor((project: ProjectFacts): boolean => {
   return project.hasSigns && groups.some((group) => new Set(group.map(({ names }) => names[0])).size > 1);
 });
 
-/** Whether the release has a name at which no other host can reach it, or no distribution. */
+/** Whether any release setting gives the node a loopback name or turns distribution off. */
 export const isUnreachable = ({ release }: Pick<ProjectFacts, 'release'>): boolean =>
   release.some(
     ({ name, value, path }) =>
@@ -56,7 +56,10 @@ export const isUnreachable = ({ release }: Pick<ProjectFacts, 'release'>): boole
 /** Whether the deployment asks for more than one instance. */
 export const runsMultipleInstances = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean => replicas.some(({ count }) => count > 1);
 
-/** Whether the project is a standalone application rather than a library, so that all callers are in its own code. */
+/**
+ * Whether the project looks like a standalone application: it is not a library, and a `mix.exs` has `mod:`. Its functions can then be
+ * assumed to have no outside callers.
+ */
 export function isApplication({ package: published, code }: Pick<ProjectFacts, 'package' | 'code'>): boolean {
   return !published && code.filesWith(['use Mix.Project', 'mod:']).length > 0;
 }

@@ -30,7 +30,7 @@ export interface Uniqueness {
   readonly columns?: readonly string[] | undefined;
 }
 
-/** Returns undefined if there is no relevant index and no migration creates the table. */
+/** Returns how the table's unique indexes cover the columns, or undefined if no index is relevant and no migration creates the table. */
 export function uniquenessIn(project: ProjectFacts, table: string, columns: readonly string[]): Uniqueness | undefined {
   const { indexes, isCreated } = replayChanges(changesOf(project, table), table);
   const within = indexes.filter((index) => index.columns.length > 0 && index.columns.every((column) => columns.includes(column)));

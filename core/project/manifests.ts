@@ -18,8 +18,8 @@ export function isProjectFile(path: string): boolean {
 }
 
 /**
- * Whether this is a non-Elixir file that can have findings: `vm.args`, `env.sh`, a Dockerfile, `fly.toml` or YAML. Lock files and scripts
- * cannot.
+ * Whether this is a non-Elixir file that can have findings: `vm.args`, `env.sh` or another script in `rel/`, a Dockerfile, `fly.toml` or
+ * YAML. Lock files, other scripts and files above the project cannot.
  */
 export function isManifest(path: string): boolean {
   const kind = manifestKindOf(path);

@@ -7,7 +7,10 @@ import type { TextFile } from './text-files';
 export interface MigrationsOfDeployment {
   /** Commands that migrate and then start the node. */
   readonly atStart: readonly Place[];
-  /** Whether a Fly release command or a Kubernetes Job migrates once per deploy. */
+  /**
+   * Whether migrations appear to run once per deploy: `fly.toml` has a release command, or a YAML file with a Kubernetes Job mentions
+   * migrations.
+   */
   readonly once: boolean;
 }
 

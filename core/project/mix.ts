@@ -20,10 +20,10 @@ export interface MixFacts {
   /** The range of the `package:` value, which marks the project as a published library. */
   readonly packageRange?: Range;
   readonly dependencies: readonly MixDependency[];
-  /** Names of `releases:`. */
+  /** The names of the releases in `releases:`. */
   readonly releases: readonly string[];
   readonly releaseOptions: readonly Release[];
-  /** Literal cookies of `releases:`. */
+  /** The `cookie:` options in `releases:` that are literals. */
   readonly cookies: readonly { readonly value: string; readonly range: Range }[];
 }
 
@@ -149,7 +149,10 @@ function dependencyOf(file: FileFacts, e: Tuple, name: Expr | undefined = e.item
   };
 }
 
-/** Each branch is evaluated by itself, because evaluation merges the lists of several branches into one. */
+/**
+ * Whether some branch of the dependency's options has no `path:`. Evaluates each branch separately, since evaluating the whole would merge
+ * their lists.
+ */
 function hasBranchWithoutPath(file: FileFacts, given: Expr): boolean {
   const branches = reachedFrom([given], (e) => [
     ...(branchEndsOf(e) ?? definitionsOf(file, e)),
@@ -181,7 +184,7 @@ export function lowestVersion(requirement: string): readonly [number, number] | 
   return lowest;
 }
 
-/** Lowest OTP major by minor version of Elixir 1, from Elixir's table of compatibility. */
+/** The lowest OTP major version that Elixir 1.N supports, indexed by N. From Elixir's compatibility table. */
 const otpByMinor = [17, 17, 18, 18, 18, 18, 19, 19, 20, 20, 21, 21, 22, 22, 23, 24, 24, 25, 25, 26, 27];
 
 /** The lowest OTP major that a version of Elixir runs on; undefined for versions that are not known. */

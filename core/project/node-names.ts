@@ -5,7 +5,7 @@ import type { ProjectFacts } from './project';
 
 const baseNameOf = (node: string | undefined): string | undefined => node?.split('@')[0];
 
-/** Whether a static host list has this release's basename exactly once among others, as in a cluster of single-node services. */
+/** Whether a static list of several hosts has exactly one node with this release's basename, as when each service runs on one node. */
 export function isOnlyNodeOfItsName({ config, release }: Pick<ProjectFacts, 'config' | 'release'>): boolean {
   const own = baseNameOf(release.find(({ name }) => name === 'RELEASE_NODE')?.value);
   return config.some(({ keys, evaluated }) => {

@@ -22,7 +22,7 @@ export interface StartedChild extends Place {
   readonly by: string;
   /** The supervisor name passed to `start_child`, if it is a constant. */
   readonly supervisor?: string | undefined;
-  /** Whether its supervisor starts it again on another node. */
+  /** Whether the supervisor restarts the child on another node when the child's node goes down. */
   readonly isTakenOver: boolean;
 }
 
@@ -51,7 +51,7 @@ const startsIn = (file: FileFacts) =>
     };
   });
 
-/** The arguments that may be child specifications. */
+/** Returns each call argument in the file that looks like a child spec, with its callee (`to`) and argument index (`at`). */
 const passedChildrenIn = (file: FileFacts) =>
   [...file.calls].flatMap(([to, calls]) =>
     calls.flatMap((call) =>

@@ -6,7 +6,10 @@ import { findParts } from './parts';
 import type { ProjectFacts } from './project';
 import { type Site, startsOf, usesOf } from './sites';
 
-/** Resolves a placeholder only if the project has exactly one match, since a command run on the wrong process would mislead. */
+/**
+ * Maps placeholders to the project's real names. Omits a placeholder unless it has exactly one match, since a command run on the wrong
+ * process would mislead.
+ */
 export function resolvePlaceholderNames(project: ProjectFacts): Readonly<Record<string, string>> {
   const around = { project };
   const inProduction = <Item extends { readonly path: string }>(items: readonly Item[]) =>
@@ -34,7 +37,7 @@ export function resolvePlaceholderNames(project: ProjectFacts): Readonly<Record<
   );
 }
 
-/** The `name:` of a site, if it is a module or an atom and not a tuple that begins with one. */
+/** Returns the site's `name:` option if the whole value is a module or an atom. Returns undefined for a tuple such as `{:room, id}`. */
 function nameOf({ given: { name } }: Site): string | undefined {
   return name?.constants.find((constant) => name.shown === `\`${constant}\``);
 }

@@ -119,7 +119,7 @@ const callSitesIn = (file: FileFacts) =>
     .filter((call) => !isLocalLock(file, call))
     .map(({ module, name, callee, args }) => ({ ...siteOf(file, `${module}.${name}`, callee, args), arity: args.length }));
 
-/** The names that processes are started with or registered under. */
+/** Returns the sites that register a name in `registry`, through a start option or a register call. */
 function namesOf(registry: string, around: SearchScope): readonly Site[] {
   const calls = registerFunctions.filter((full) => splitName(full).module === registry).flatMap((full) => callsOf(full, around));
   const started = gatherInScope(around, nameSegmentsOf(registry), givenNamesIn).filter(({ what }) => what === registry);

@@ -47,14 +47,14 @@ interface Site extends Place {
 }
 
 /**
- * Returns a non-production branch that encloses `place`, or one of those that guard every path that calls it or starts its process. Code is
- * not excluded merely for having no callers.
+ * Returns a non-production branch that encloses `place`. Failing that, if every path that calls the code or starts its process passes
+ * through such a branch, returns one of them. Code is not excluded merely for having no callers.
  */
 function findExcludingBranch(code: Code, project: ProjectFacts | undefined, place: Place): Place | undefined {
   const own = code.gatherIn(place.path, clausesIn).find(({ range }) => contains(range, place.range));
   const fn = own && code.functionsNamed(own.name).find(({ arity }) => arity === own.arity);
   const branchAt = (site: Site) => ('supervisor' in site ? devOnlyBranchOfChild : devOnlyBranchAround)(code, project, site);
-  // Other files are read only if one of them may switch this module off.
+  // Follow callers into other files only if a file that mentions the module has a dev-only branch, or some child is dev-only.
   const isSwitched = (module: string): boolean =>
     code.gather([lastPart(module), readsEnvironment], branchesIn).some((branch) => isDevOnlyBranch(code, project, branch)) ||
     (project !== undefined && hasDevOnlyChild(project));
@@ -120,7 +120,7 @@ const devOnlyBranchAround = (code: Code, project: ProjectFacts | undefined, { pa
 
 const readsEnvironment = /Mix\.env|MIX_ENV|_env\b/;
 
-/** The branches and function clauses that the environment or a setting selects. */
+/** Returns the branches and function clauses whose condition depends on the Mix environment or a setting. */
 function branchesIn(file: FileFacts) {
   if (!readsEnvironment.test(file.text)) return [];
   const branches = collect(file.exprs, (e) => children(e).map((child) => [child, branchTestAt(file, e, child)] as const));
@@ -153,7 +153,7 @@ const isPutAtRunTime = (code: Code, { keys: [key = ''] }: Setting): boolean =>
       ),
     );
 
-/** The values that a setting may have in an environment; undefined for one that is computed. */
+/** Returns the values that a setting may have in an environment. A computed value appears as undefined. */
 function valuesOf(config: readonly ConfigEntry[], { app, keys, fallback }: Setting, environment: string): readonly (string | undefined)[] {
   let values = [fallback];
   for (const entry of config) {

@@ -58,7 +58,7 @@ export interface ProjectFacts {
   readonly package: Place | undefined;
   /** Evidence that the project's nodes communicate. Empty if nothing suggests a cluster. */
   readonly signs: readonly (Place & { readonly what: string })[];
-  /** Whether `signs` is non-empty. Reading only this avoids linting a file again when a sign merely moves. */
+  /** Whether `signs` is non-empty. A file whose rules read this instead of `signs` need not be linted again when a sign merely moves. */
   readonly hasSigns: boolean;
   /** Returns the text of a project file, for suggestions that edit it. */
   textOf(path: string): string | undefined;
@@ -70,8 +70,8 @@ export interface ProjectFacts {
   /** The interface for queries across the project's Elixir files. */
   readonly code: Code;
   /**
-   * The child spec locations of each module that a child list, or another module's `child_spec`, starts. A wrapper's range contains its
-   * child's.
+   * Maps each module to the child specs that start it, in a child list or in another module's `child_spec`. Ranges can nest, as in
+   * `{Highlander, Worker}`.
    */
   readonly children: ReadonlyMap<string, readonly ChildPlace[]>;
 }
@@ -91,7 +91,7 @@ export interface ChildPlace extends Place {
 
 /** The project-level information available while one file is analysed. */
 export interface ProjectContext {
-  /** Absent for a standalone file. Not finding something in the code then proves nothing. */
+  /** Absent for a standalone file. In that case, a definition or call that is not found may still exist in another file. */
   readonly project?: ProjectFacts;
   /** The user's wrappers around remote calls, as `Module.function`. They are assumed to handle failures and timeouts. */
   readonly rpcWrappers: readonly string[];
@@ -106,9 +106,9 @@ export interface App {
 
 export interface Dependency {
   readonly name: string;
-  /** From `mix.lock`: `3.1.10`. */
+  /** The version in `mix.lock`, such as `3.1.10`. */
   readonly locked?: string;
-  /** From `mix.exs`: `~> 2.0`. */
+  /** The version requirement in `mix.exs`, such as `~> 2.0`. */
   readonly requirement?: string;
   /** Whether the dependency comes from a Git revision or a local path, so that no version number describes its API. */
   readonly unreleased?: true;
@@ -138,13 +138,13 @@ export interface Topology extends Place {
   readonly environment?: Environment;
 }
 
-/** The locked version of a dependency, else the lowest that its requirement names; undefined when neither is known. */
+/** Returns a dependency's locked version, or else the first version in its requirement. Returns undefined if there is neither. */
 export function versionOf(project: Pick<ProjectFacts, 'dependencies'> | undefined, name: string): string | undefined {
   const dependency = project?.dependencies.get(name);
   return dependency?.locked ?? /\d+(?:\.\d+)*/.exec(dependency?.requirement ?? '')?.[0];
 }
 
-/** Whether the project's version of a dependency is older; undefined where it is not known. */
+/** Whether the project's version of a dependency is older than `version`. Returns undefined if the project's version is unknown. */
 export function isDependencyOlderThan(
   project: Pick<ProjectFacts, 'dependencies'> | undefined,
   name: string,
@@ -159,7 +159,10 @@ export function isUnreleased(project: ProjectFacts | undefined, name: string): b
   return project?.dependencies.get(name)?.unreleased === true;
 }
 
-/** Whether the package is a direct or transitive dependency. Being in `mix.lock` is not enough, since it keeps unused entries. */
+/**
+ * Whether the package is a direct or transitive dependency. `mix.lock` keeps unused entries, so an entry alone counts only if no declared
+ * dependencies were found.
+ */
 export function isRequired({ dependencies, deploymentFiles }: ProjectFacts, name: string): boolean {
   const declared = [...dependencies.values()].flatMap((each) => (each.place ? each.name : []));
   if (declared.length === 0 || declared.includes(name)) return dependencies.has(name);

@@ -17,7 +17,10 @@ export interface LostSignal extends Place {
   readonly programs: readonly (Place | undefined)[];
 }
 
-/** Whether a container runs a node in production. A Compose file that shows no sign of that may be for development. */
+/**
+ * Whether the container appears to run a long-lived production node. A Compose service needs positive evidence, since it may be for
+ * development.
+ */
 export function isProductionNode(container: OwnContainer): boolean {
   const { service, isSure, isBuiltHere, place, command, variables } = container;
   if (isOneOff(container)) return false;
@@ -33,7 +36,10 @@ export function isProductionNode(container: OwnContainer): boolean {
   );
 }
 
-/** Checks each container's command, and each image's default command unless every deployment overrides it. */
+/**
+ * Finds start commands that do not deliver SIGTERM to the node. Checks each container's command, and each image's default command unless
+ * every deployment overrides it.
+ */
 export function lostSignals(files: readonly TextFile[], launches: readonly Launch[] = []): readonly LostSignal[] {
   const runs = launches.flatMap(({ container, image }) =>
     (container ? overridesOf(container, files) : []).map((override) => {
@@ -56,7 +62,7 @@ export function lostSignals(files: readonly TextFile[], launches: readonly Launc
 
 const causeKeyOf = (lost: LostSignal): string => lost.programs.map((each = lost) => `${each.path} ${each.range.start}`).join();
 
-/** The entry point and its arguments. */
+/** Returns the effective entry point and its arguments, with the platform's overrides applied to the image's. */
 function commandsOf(image: TextFile | undefined, override?: CommandOverride): readonly Argv[] {
   const ofImage = (isEntrypoint: true | undefined): Argv | undefined => {
     const command = image?.facts.commands.find((each) => each.isEntrypoint === isEntrypoint);
@@ -133,7 +139,10 @@ function lastLinesOf(scripts: readonly TextFile[], words: readonly string[]): re
 
 const runsArguments = ({ line }: LastLine): boolean => /^(?:(?:gosu|su-exec)\s+\S+\s+)?"?\$\{?[@*]\}?"?\s*$/.test(withoutVariables(line));
 
-/** The program that needs an `exec` for a signal to get through the last line of a script. Undefined where `exec` is not enough. */
+/**
+ * Returns the program in a script's last line that needs `exec` to receive signals. Returns `[]` if none does, and `[undefined]` if adding
+ * `exec` is not known to help.
+ */
 function programsNeedingExec(scripts: readonly TextFile[], end: LastLine): readonly (Place | undefined)[] {
   const command = withoutVariables(end.line).replace(/^exec\s+/, '');
   // `su` stays the parent, and kills its child two seconds after a signal.
@@ -152,8 +161,8 @@ function shellLineOf([shell = '', ...rest]: readonly string[]): string | undefin
 }
 
 /**
- * Whether the shell remains the parent of its last command. Bash and Alpine's `sh` exec that command implicitly. Debian's and Ubuntu's `sh`
- * does not, even if it is the only one.
+ * Whether the shell is expected to remain the parent of its last command. Bash and Alpine's `sh` exec that command implicitly. Debian's and
+ * Ubuntu's `sh` never does. On an unknown base image, assumes that `sh` stays only for a list of commands.
  */
 function shellStaysParent(image: TextFile | undefined, [shell = '']: readonly string[], isList: boolean): boolean {
   const base = image?.facts.base ?? '';

@@ -1,4 +1,4 @@
-/** Children that only one node of the cluster runs. */
+/** Detects children that a singleton library runs on one node of the cluster. */
 
 import { singletonStarters } from '../analysis/processes/instances';
 import type { Place } from '../text/positions';

@@ -26,7 +26,10 @@ export interface Start {
   readonly args: readonly Expr[];
   /** The second argument, or the only one. */
   readonly options: Expr;
-  /** The project's callback module that this start may belong to. That module's own start can add more options. */
+  /**
+   * The callback module that this start may belong to, such as one with `use Horde.Registry`. Code that starts that module can pass more
+   * options.
+   */
   readonly callback: string | undefined;
 }
 
@@ -56,13 +59,16 @@ export interface SiteArgument extends Place {
    * A short display form, with code in backticks. Context-dependent expressions, such as variables, include their module to stay distinct.
    */
   readonly shown: string;
-  /** See `constantsOf`. */
+  /**
+   * The constants that conditions match against: those from `constantsOf`, the marker `several nodes`, and keys such as `adapter:` for
+   * options chosen by a branch.
+   */
   readonly constants: readonly string[];
   /** The range of the `Node.list()` or similar call that the value derives from, if any. */
   readonly visibleNodes: Range | undefined;
 }
 
-/** A start, a `use` or a call, as plain data. */
+/** A place that starts, `use`s or calls a module, as plain data. */
 export interface Site extends Place {
   /** The module that is started or used, or the function that is called. */
   readonly what: string;
@@ -134,7 +140,7 @@ export function areSeveralNodes(file: FileFacts, nodes: Expr): boolean {
 
 export interface StartSite extends Site {
   readonly callback: string | undefined;
-  /** Whether the options are a literal keyword list, so that `given` has all of them. */
+  /** Whether the only argument is a non-empty literal keyword list, so that `given` has every option. */
   readonly isComplete: boolean;
   /** Set for `{Module, :atom}` and `{Module, variable}`, which count as a start only inside a child list. */
   readonly mayBeData?: boolean;
@@ -180,8 +186,8 @@ export const usesOf = (module: string, around: SearchScope): readonly Site[] =>
   gatherInScope(around, nameSegmentsOf(module), useSitesIn).filter(({ what }) => what === module);
 
 /**
- * Returns the places that start the module. Each callback module that uses it counts once, with its own options overridden by those passed
- * when it is started.
+ * Returns the places that start the module. Each callback module that `use`s it counts once, with its own options overridden by those
+ * passed when it is started.
  */
 export function startsOf(module: string, around: SearchScope): readonly StartSite[] {
   const written = (of: string) => gatherInScope(around, nameSegmentsOf(of), startSitesIn).filter(({ what }) => what === of);

@@ -1,4 +1,4 @@
-/** The order in which a supervisor starts its children, through `++`, conditions and the helpers of its file. */
+/** Computes the order in which a supervisor starts its children, following `++`, conditions and helpers in the same file. */
 
 import type { Code } from '../analysis/summaries/project-code';
 import { parameterOf } from '../analysis/values/bindings';

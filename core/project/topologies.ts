@@ -68,8 +68,8 @@ export const isTopologyUnused = (file: FileFacts, topology: TopologyExpr, projec
   isTopologyFileUnused(file.path, isInLibclusterConfig(file, topology), project);
 
 /**
- * Whether the project defines an application but never mentions `Cluster.Supervisor`. False before libcluster 3.0, which started it
- * automatically.
+ * Whether the project defines an application but never mentions `Cluster.Supervisor`. False before libcluster 3.0, which started that
+ * supervisor automatically.
  */
 export function startsNoTopology(project: ProjectFacts): boolean {
   if (isDependencyOlderThan(project, libcluster.application, '3') || project.code.names(libcluster.supervisor)) return false;
@@ -237,7 +237,7 @@ function branchesOf(file: FileFacts, options: ListValue): readonly ListValue[] {
   return strategies.flatMap(({ expr }) => {
     const written = parentOf(file, expr);
     const value = written && evaluate(file, written);
-    // A list that is an operand or argument may get more options.
+    // A list that is an operand, an argument or an assigned value may get more options later.
     const isPart = written !== undefined && isOneOf(parentOf(file, written)?.kind, 'binary', 'call', 'match', 'attribute-write');
     return value?.kind === 'list' ? { ...value, open: value.open || isPart } : [];
   });
@@ -282,7 +282,7 @@ export function hostsOf(file: FileFacts, topology: TopologyExpr): { readonly nod
   return hosts && nodes.every((node) => node !== undefined) ? { nodes, range: hosts.expr.range } : undefined;
 }
 
-/** The members of a `:ra` cluster that a call names one by one: `[{:kv, :"a@host"}, …]`. */
+/** Returns the nodes of a literal `:ra` member list among the call's arguments: `[{:kv, :"a@host"}, …]`. */
 export function membersOf(file: FileFacts, call: Call): { readonly nodes: readonly string[]; readonly range: Range } | undefined {
   for (const argument of call.args) {
     const list = evaluate(file, argument);
@@ -302,7 +302,10 @@ function nodeOf(file: FileFacts, value: Value): string | undefined {
   return name.includes('@') ? name : undefined;
 }
 
-/** For each child spec of libcluster's supervisor in a file, whether it is listed without a condition, so that every deployment starts it. */
+/**
+ * Returns, for each child spec of libcluster's supervisor in the file, whether it is directly in a list and outside any `if`, `case` or
+ * `cond`.
+ */
 export const discoveryStartsIn = (file: FileFacts): readonly boolean[] =>
   collect(file.exprs, (e) => {
     if (!isAlias(tupleItems(e)[0], libcluster.supervisor)) return [];

@@ -44,7 +44,7 @@ const keepsNodesApart = ({ rule }: ReviewFinding): boolean =>
 /** Whether the finding is about nodes disagreeing on membership, which does not imply two leaders or owners. */
 const isAboutMembership = ({ rule }: ReviewFinding): boolean => /^(?:libcluster|horde-members)-/.test(rule);
 
-/** Whether the finding's damage is limited to one request or cache entry. */
+/** Whether the finding is from a rule family whose damage is typically limited to one request or cache entry. */
 const isAboutOneCall = ({ rule }: ReviewFinding): boolean => /^(?:rpc|remote|rescue|clock|kv|ets|endpoint)-/.test(rule);
 
 const withVerdict = (tone: Tone, text: string, actions: readonly Action[]): readonly Priority[] =>
@@ -162,7 +162,7 @@ function actionsForMissingTopology({ cluster: { evidence, package: itself, topol
   return [{ title: 'Confirm that the nodes connect in production', why: 'This topology does not apply there.', fix, at: placeOf(first) }];
 }
 
-/** Titles of the checks that become actions. The other checks only report an undetermined value. */
+/** Titles of the checks that can become actions. The other checks appear only under "Things to check". */
 const checkTitles: Readonly<Partial<Record<CheckId, string>>> = {
   'not-distributed': 'Confirm that distribution is on in production',
   'raft-members-not-discovered': 'Make the Raft members match the node names',

@@ -16,7 +16,10 @@ import type { ReviewedCluster } from './facts';
 import { replicasOf, topologiesOf } from './formation';
 import { isModelled } from './scope';
 
-/** `inferred` holds the signs of a cluster derived from components. They are used only if no call or dependency is a sign. */
+/**
+ * Builds the cluster summary. `inferred` holds signs of a cluster derived from components, which are used only if no analysed project has
+ * `signs` of its own.
+ */
 export function clusterOf(
   own: AnalysedProject,
   readings: readonly AnalysedProject[],
@@ -67,7 +70,7 @@ export function clusterOf(
   };
 }
 
-/** `remote.vm.args` is for the shell that attaches to a node, not for the node. */
+/** Returns the release settings, except those of `remote.vm.args`, which configures the remote shell rather than the node. */
 const settingsOf = ({ release }: ProjectFacts) => release.filter(({ path }) => !path.includes('remote.vm.args'));
 
 const regionVariable = /\b(?:FLY|PRIMARY)_REGION\b/;
@@ -77,7 +80,10 @@ const regionsIn = (file: FileFacts) =>
     ? []
     : file.exprs.flatMap((e) => (regionVariable.test(stringValue(e) ?? '') ? { path: file.path, range: e.range } : []));
 
-/** A member list in the code determines the quorum `size`. The `scale` may be larger if the manifests run more nodes. */
+/**
+ * Returns the exact `size` used for quorums, and the `scale` of the largest deployment. A size that the project declares wins for `size`,
+ * even if the manifests run more nodes.
+ */
 function sizesOf({ project, spotOf }: AnalysedProject, isDeclared: boolean): Pick<ReviewedCluster, 'size' | 'scale'> {
   const listed = isDeclared && project.clusterSize?.size === 1 ? undefined : project.clusterSize;
   const fixed = listed && { ...spotOf(listed), least: listed.size, most: listed.size, isOpen: false };

@@ -25,7 +25,7 @@ export interface Cut {
   readonly nodes: readonly [larger: number, smaller: number];
   readonly head: readonly string[];
   readonly rows: readonly CutRow[];
-  /** Components whose behaviour in a partition is up to the code around them. */
+  /** Node-local components, such as ETS tables and caches, which get no row in the table. */
   readonly others: readonly Pick<CutRow, 'label' | 'at'>[];
 }
 
@@ -42,7 +42,7 @@ export function cutOf({ cluster, parts: all }: ReviewFacts): Cut {
   const isEven = count === 2;
   const premise = mayRunAlone(cluster) ? 'if clustered, ' : '';
   const parts = all.flatMap(withoutUnusedItems);
-  // Trackers replicate over PubSub, so they behave like its custom adapter, which may bypass the partition.
+  // Trackers replicate over PubSub. If PubSub has a custom adapter, which may bypass the partition, they get that adapter's cells.
   const adapter = parts.find(({ kind }) => kind === 'pubsub-adapter');
   return {
     caption: `${premise}${known ? scaleText(known) : `e.g. ${count} nodes`}, cut ${larger} | ${count - larger}`,

@@ -19,7 +19,7 @@ export interface ReviewDocument extends Conclusions {
   readonly cut: Cut;
   /** The partition behaviour of every component, including those without a row in `cut`. */
   readonly sides: { readonly head: readonly string[]; readonly rows: readonly (readonly string[])[]; readonly note?: string };
-  /** The cluster formation settings of each deployment. Empty if the project is not a cluster. */
+  /** The cluster formation settings of each deployment. Empty if the project is a library or not a cluster. */
   readonly deployments?: readonly ReviewedDeployment[];
   readonly evidence: readonly Section[];
 }

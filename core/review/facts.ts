@@ -81,7 +81,7 @@ export interface ReviewedCluster {
   readonly setsTick?: FileLine;
   /** The setting that disables the automatic full mesh, such as `-hidden`. */
   readonly notMeshed?: FileLine & { readonly name: string };
-  /** Where the code reads the region that it runs in. */
+  /** The location of a `FLY_REGION` or `PRIMARY_REGION` string in the code, which suggests several regions. */
   readonly regions?: FileLine;
   /** The number of nodes of the largest deployment or list of members. `isOpen`: the files give only a lower bound. */
   readonly scale?: FileLine & {
@@ -109,7 +109,7 @@ export interface ReviewedCluster {
 
 export interface ReviewFacts {
   readonly cluster: ReviewedCluster;
-  /** The cluster formation settings, and the manual `checks` for them. Both are empty if the project is not a cluster. */
+  /** The cluster formation settings, and the manual `checks` for them. Both are empty if the project is a library or not a cluster. */
   readonly deployments: readonly ReviewedDeployment[];
   readonly checks: readonly ReviewedCheck[];
   /** The distributed components, in the order of `reviewKinds`. */

@@ -71,7 +71,7 @@ export function topologiesOf({ project, spotOf }: AnalysedProject): ReviewedClus
   });
 }
 
-/** The number of nodes of the largest deployment. */
+/** Returns the node count of the largest deployment, or undefined if none is known to have more than one node. */
 export function replicasOf(project: ProjectFacts): ReviewedCluster['scale'] {
   const known = formationOf(project).deployments.flatMap(({ replicas, platform }) => {
     if (replicas.kind !== 'known') return [];

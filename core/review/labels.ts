@@ -28,7 +28,9 @@ const shortLabels: Readonly<Record<string, string>> = {
 /** Matches headings that can be lower-cased mid-sentence. Other headings start with a library name. */
 const lowercasableHeading = /^(?:Calls|Custom|Database|Distributed|Leases|Local|Locks|Node|Rate|Replicated) /;
 
-/** Returns the part's label for use mid-sentence. A part with a `premise` keeps its full, more cautious heading. */
+/**
+ * Returns the part's label for use mid-sentence. An unproven part (one with a `premise`) keeps its full heading, which states the doubt.
+ */
 const phraseOf = ({ kind, heading, premise }: ReviewedPart): string =>
   (premise ? undefined : shortLabels[kind]) ?? (lowercasableHeading.test(heading) ? lowercaseFirst(heading) : heading);
 

@@ -12,8 +12,8 @@ type ShowPlace = (spot: FileLine) => string;
 const plainPlace: ShowPlace = ({ path, line }) => codeSpan(`${path}:${line}`);
 
 /**
- * `whole` appends the evidence. `terminalRows` renders the table for a terminal, and moves the verdict to the end, where it stays on
- * screen.
+ * Renders the review. `whole` appends the evidence. If `terminalRows` is given, it renders the partition table, and the verdict moves to
+ * the end, where it stays on screen.
  */
 export function reviewMarkdown(
   document: ReviewDocument,

@@ -4,7 +4,7 @@ import { lowercaseFirst } from '../text/words';
 import type { ReviewedPart } from './facts';
 import type { Review } from './review';
 
-/** Uses only the short `glance` texts. The Markdown output has the full sentences. */
+/** Renders the flowchart from each part's short `glance` texts. */
 export function reviewMermaid({ project, cluster, parts }: Review): string {
   const { size } = cluster;
 

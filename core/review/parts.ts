@@ -38,8 +38,8 @@ interface Component {
 }
 
 /**
- * `mayUse` returns whether unanalysed code may use components of a kind. The result's `stopped` lists searches that exceeded their step
- * budget.
+ * Finds the projects' distributed components, and their quorum and fencing checks. `mayUse` returns whether unanalysed code may use
+ * components of a kind. The result's `stopped` lists searches that exceeded their step budget.
  */
 export function componentsOf(
   readings: readonly AnalysedProject[],

@@ -1,4 +1,6 @@
-/** A review of a project's cluster: what it is, which parts are spread over nodes, what happens to each in a partition, and what to do. Plain data. */
+/**
+ * Builds the review of a project as plain data: its cluster setup, its distributed components, their behaviour in a partition, and advice.
+ */
 
 import { packageOf } from '../libraries/functions';
 import { partKinds } from '../libraries/kinds';

@@ -12,7 +12,7 @@ import type { NamedDependency, ReviewFacts, Scope } from './facts';
 import { type Answer, type Point, placeOf } from './points';
 import { mayHoldState, type WrappingDependency } from './wrapped';
 
-/** `present` holds the ids of the part kinds that were found. */
+/** Lists the dependencies that the review does not cover or rate. `present` holds the ids of the part kinds that were found. */
 export function scopeOf(
   readings: readonly AnalysedProject[],
   present: ReadonlySet<string>,

@@ -37,7 +37,10 @@ const sidesByKind: Readonly<Record<string, Sides>> = {
   tracker: onBothSides('only within itself'),
 };
 
-/** By default, a kind without a consistency model is assumed to only send messages, which stay on their own side. */
+/**
+ * Returns each side's behaviour. A kind with no entry and no consistency model is assumed to only send messages, which stay on their own
+ * side.
+ */
 export function sidesOf({ id, consistency }: Pick<PartKind, 'id' | 'consistency'>): Sides {
   return sidesByKind[id] ?? (consistency ? sidesByConsistency[consistency] : onBothSides('only within itself'));
 }

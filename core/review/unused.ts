@@ -25,8 +25,8 @@ export const unusedTexts = {
 export type UnusedReason = keyof typeof unusedTexts;
 
 /**
- * Returns why the code does not run in production, or undefined if it may. A `use` of `library` is not taken as a sign that a framework
- * calls the module.
+ * Returns why the code appears unused (excluded from production, or in a module that nothing names), or undefined if it may run. A `use` of
+ * `library` is not taken as a sign that a framework calls the module.
  */
 export function whyCodeIsUnused(place: Place, { project, dependency }: AnalysedProject, library?: string): UnusedReason | undefined {
   if (exclusionOf(project.code, project, place)) return 'not in production';
@@ -75,7 +75,10 @@ export function isOnlyStarted(part: Part, own: AnalysedProject, readings: readon
   );
 }
 
-/** Whether only the configuration names the module of a part, so that no code starts or calls it. */
+/**
+ * Whether the project is an application in which no child list and no other production file names the part's module. Config files do not
+ * count.
+ */
 export function isNeverStarted({ within, path }: Part, readings: readonly AnalysedProject[]): boolean {
   const isNamed = ({ project }: AnalysedProject): boolean =>
     project.children.has(within) ||

@@ -31,7 +31,7 @@ export function wrappersOf(readings: readonly AnalysedProject[]): readonly Wrapp
   const required = new Set([...locked.values()].flatMap((names) => names ?? []));
   const isDeclared = (name: string): boolean => readings.some(({ project }) => project.dependencies.get(name)?.place);
   const orphans = [...locked.keys()].filter((name) => !required.has(name) && !isDeclared(name));
-  // If a distributed library itself comes from Git, attribute the orphans to it. For example, Horde requires `delta_crdt`.
+  // If a distributed library itself comes from Git, assume that it requires the orphans, as Horde requires `delta_crdt`.
   const isExplained = [...locked].some(([name, requires]) => requires === undefined && isDistributed(name) && isDeclared(name));
   const unexplained = isExplained
     ? []

@@ -45,7 +45,8 @@ export function quorumLessonAt(file: FileFacts, offset: number, project: Project
 }
 
 /**
- * Describes the quorum only in the certain cases. Whether other thresholds are wrong depends on what is counted, which the rules decide.
+ * Returns a remark if the quorum counts the visible nodes or requires a majority, and an empty string otherwise. Other thresholds are left
+ * to the rules, since their correctness depends on what is counted.
  */
 function verdictOn(file: FileFacts, total: Expr, { need }: Quorum): string {
   if (visibleNodesOf(file, total).length > 0) return ': this counts the visible nodes, so each side of a partition has its own quorum.';

@@ -6,7 +6,8 @@ import type { Lesson } from './lesson';
 import { quorumLessonAt } from './quorum';
 
 /**
- * Returns the hover at `offset`. A call wins over a quorum expression that contains it. `project` is needed to highlight its cluster size.
+ * Returns the hover at `offset`. A call wins over a quorum expression that contains it. With `project`, the hover reflects its
+ * configuration and cluster size.
  */
 export function lessonAt(file: FileFacts, offset: number, project?: ProjectFacts): Lesson | undefined {
   return callLessonAt(file, offset, project) ?? quorumLessonAt(file, offset, project);

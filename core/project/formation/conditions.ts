@@ -12,10 +12,11 @@ import { code } from '../../text/markdown';
 import { environmentBit, environmentsAt } from '../environment';
 
 export interface Condition {
-  /** A clause, such as "it runs only if `enabled?` holds". */
+  /** A phrase for messages, such as "it runs only if `enabled?` holds". */
   readonly text: string;
   /**
-   * The environment variable that the condition reads. If `isCompared`, it is compared with a string literal, so its value is no secret.
+   * The environment variable that the condition reads. `isCompared` means that it is compared with a string literal, so its value is
+   * assumed safe to display.
    */
   readonly variable?: { readonly name: string; readonly fallback?: string; readonly isCompared: boolean };
 }
@@ -24,14 +25,14 @@ export interface Condition {
 const maxUses = 20;
 
 /**
- * Returns the innermost condition around the expression, or around every use of the variable or private function that contains it. Ignores
- * conditions that only check that the variable `given` is non-empty.
+ * Returns the innermost condition around the expression, or the one condition shared by all uses of the variable or private function that
+ * contains it. Ignores conditions on the Mix environment, and those that only check that the variable `given` is non-empty.
  */
 export function conditionOf(file: FileFacts, e: Expr, given?: Expr): Condition | undefined {
   const callers = (site: Expr) => [sameFileUses(file).callers(site)].find((uses) => uses.length <= maxUses) ?? [];
   const ways = [...callPathsTo([e], { callers, stopAt: (use) => conditionAround(file, use, given) && true, limits: { hops: 3 } })];
   const [first, ...others] = ways.flatMap(({ site, end }) => (end ? [conditionAround(file, site, given)] : []));
-  // Uses in different branches may cover every case.
+  // Uses under different conditions may together cover every case, so they count as unconditional.
   return others.every((each) => each?.text === first?.text) ? first : undefined;
 }
 

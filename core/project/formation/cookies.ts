@@ -31,7 +31,7 @@ export function* checkCookies(subject: CheckContext): Iterable<Problem | ManualC
   const [first] = peers;
   const other = first && first.release === node.release ? literalOf(first.cookieText) : undefined;
   const isCompose = node.container?.platform === 'compose';
-  // Services in one Compose file form one cluster. Kubernetes workloads may not, so require the same manifest and discovery query.
+  // Assume that the services in one Compose file form one cluster. For other platforms, require the same manifest and discovery query.
   const isOneCluster = isCompose
     ? first?.container?.place.path === node.container?.place.path
     : active?.query !== undefined &&

@@ -106,7 +106,8 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
 }
 
 /**
- * Counts the services of a Compose file that run the same image as replicas, except one-off commands. Returns undefined for fewer than two.
+ * Totals the replicas of the Compose services that run the same image, excluding one-off commands. Returns undefined if there are fewer
+ * than two such services.
  */
 function composeReplicasOf(node: Node, nodes: readonly Node[]): Container['replicas'] {
   const keyOf = ({ container: each, release, distribution }: Node): string | undefined => {

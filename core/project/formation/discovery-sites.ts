@@ -157,7 +157,7 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
     const { query } = options;
     const given = entriesOf(evaluate(file, start.options))?.find(({ name }) => name === 'query')?.value;
     const first = given?.kind === 'list' && given.items.length > 1 ? given.items[0] : given;
-    // `{basename, query}` is for the nodes of another application.
+    // A query may be `{basename, query}`, to find the nodes of another application.
     const [basename, name] = first?.kind === 'tuple' ? first.items : [undefined, first];
     const written = name ? symbolicValueOf(name) : [{}];
     const isUnknown = (part: string | Reference): boolean => typeof part !== 'string' && !part.variable && !part.setting;

@@ -176,7 +176,7 @@ function mergeFixes({ fix }: Problem, other: Problem): Pick<Problem, 'fix'> {
 const startsCluster = ({ children, code }: ProjectFacts): boolean =>
   children.has(supervisor) || code.mayCall(`${supervisor}.start_link`) || code.mayCall(`${supervisor}.child_spec`);
 
-/** Whether a discovery is meant for this node. */
+/** Whether the discovery configuration is relevant to this node: it is not disabled, and suits the node's platform and instance count. */
 function discoveryAppliesTo(
   project: ProjectFacts,
   { container }: Node,
@@ -190,7 +190,9 @@ function discoveryAppliesTo(
   );
 }
 
-/** Findings can only be reported in Elixir files and manifests, so moves any other problem to the discovery configuration. */
+/**
+ * Moves a problem to the node's first discovery site unless it is in an Elixir file or a manifest, the only files that can have findings.
+ */
 function moveToReportableFile(problem: Problem, { node }: CheckContext): Problem {
   const { path } = problem.place;
   const site = node.dialers[0]?.site;

@@ -34,7 +34,7 @@ const podLabelsIn = ({ bundle }: Pod): readonly (DocumentNode | undefined)[] =>
 const definitelyDiffer = (a: string | undefined, b: string | undefined): boolean =>
   a !== undefined && b !== undefined && a !== b && !isTemplated(a + b);
 
-/** The Service that a DNS query names; undefined for a name outside of Kubernetes. */
+/** Returns the Service that the discovery's DNS query names, or undefined if the query is unknown or not a Kubernetes name. */
 function serviceNamed(pod: Pod, dialer: DiscoveryDialer): { readonly name: string; readonly namespace: string | undefined } | undefined {
   const query = dialer.query?.map((part) => (typeof part === 'string' ? part : part.isEmpty ? '' : '$')).join('') ?? '';
   const [name = '', namespace, svc] = query.split('.');
@@ -67,7 +67,7 @@ export function* checkKubernetesDiscovery(subject: CheckContext): Iterable<Probl
         : pod && mechanism.startsWith('dns')
           ? [...checkDnsService(subject, pod, dialer)]
           : [];
-    // An unparsed patch or an install-time value could fix the problem. Unless it is proven, downgrade it to a manual check.
+    // A Kustomize patch or other source that was not parsed could fix the problem, so an unproven problem becomes a manual check.
     const isProven = isDiscoveryEnabled(dialer) && node.container?.isSure && (!pod?.bundle.unread || pod.bundle.isChart);
     for (const each of found) {
       if ('confirm' in each || isProven) yield each;

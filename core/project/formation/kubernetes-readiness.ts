@@ -25,7 +25,7 @@ function findWaitForPeers({ project, node }: CheckContext, { container }: Pod): 
   return bootWaitOf(project, (node.container?.volumes.length ?? 0) > 0);
 }
 
-/** `service` is the Service that discovery uses. `place` is the discovery option that refers to it. */
+/** Reports a readiness deadlock. `service` is the Service that discovery uses, and `place` is the discovery option that refers to it. */
 export function checkReadinessDeadlock(subject: CheckContext, pod: Pod, service: DocumentNode, place: Place): readonly Problem[] {
   const { project, node, dialers } = subject;
   if (!hasSeveralReplicas(node) || dialers.length > 1 || !dialers.every(isDiscoveryEnabled)) return [];

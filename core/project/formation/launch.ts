@@ -46,9 +46,9 @@ export interface CommandEnvironment {
   variable(name: string): Variable | undefined;
   /** Returns the value of a variable as the VM sees it, with placeholders for unknown parts. */
   lookUp(name: string): SymbolicText;
-  /** A flag of the VM, such as `-proto_dist` or `-kernel net_ticktime`. */
+  /** Looks up a VM flag, such as `-proto_dist` or `-kernel net_ticktime`. */
   flag(name: string): Flag | undefined;
-  /** Returns an unanalysed source that might set the flag, for when `flag` finds nothing. */
+  /** Returns an unanalysed file or variable that might set the flag. Call it when `flag` returns undefined. */
   unreadFlag(name: string): UnreadSource | undefined;
   readonly argumentsFile: TextFile | undefined;
   /** A sourced script that was not analysed, and so may override any variable. */
@@ -86,7 +86,7 @@ export function launchesOf(project: ProjectFacts, ofSamples = false): readonly L
     ].find((some) => some.length > 0);
     return (chosen?.slice(0, 20) ?? [undefined]).map((release) => {
       const launch = (isImageKnown: boolean) => launchOf(project, { release, container, image }, mentions, isImageKnown);
-      // An image cannot hold the address of a node, so a fallback to loopback applies whatever the missing Dockerfile sets.
+      // A Dockerfile cannot know a node's address. So if the name falls back to loopback, trust that result even without a Dockerfile.
       const assumed = launch(true);
       return image || isLoopback(literalOf(splitAtSign(assumed.start.lookUp('RELEASE_NODE')).host ?? [])) ? assumed : launch(false);
     });
@@ -97,7 +97,7 @@ function imageOf(files: readonly TextFile[], container: OwnContainer | undefined
   const images = files.filter(({ kind }) => kind === 'image');
   const named = images.find(({ path }) => path === container?.dockerfile);
   const isOwn = ({ path, text }: TextFile): boolean => {
-    // An image that copies several Mix projects may use this one as a library.
+    // An image that copies several Mix projects may use this project only as a library, so a mention of its folder is not enough.
     const isShared = new Set(text.match(/(?<=^COPY )\S+(?=\/mix\.exs)/gim)).size > 1;
     const signsOf = (name: string) => [isShared ? `/rel/${name}/` : `${name}/`, `/rel/${name} `, `bin/${name}"`];
     return !path.startsWith('../') || names.some((name) => name !== '' && signsOf(name).some((each) => text.includes(each)));
@@ -131,7 +131,8 @@ function launchOf(
   isImageKnown: boolean,
 ): Launch {
   const directoryFor = (each: Release | undefined): string => resolvePath('', each?.templates ?? 'rel');
-  // `mix release` reads only `.eex` templates. A plain `vm.args` needs Distillery, or a Dockerfile that mentions it.
+  // `mix release` reads only `.eex` templates. Count a plain `vm.args` or `env.sh` only with Distillery, if no image runs `mix release`, or
+  // if the Dockerfile mentions such a file.
   const isPlainRead = dependencies.has('distillery') || !image?.facts.release || /vm\.args|env\.sh/.test(image.text);
   const template = (name: string): TextFile | undefined =>
     [`${name}.eex`, ...(isPlainRead ? [name] : [])].flatMap((file) =>
@@ -214,7 +215,7 @@ function launchOf(
     const variables = new Map<string, Variable>();
     for (const { name: key, value, range } of image?.facts.variables ?? []) {
       const place = { path: image?.path ?? '', range };
-      // The platform overrides the image.
+      // The platform's variables override the image's, so a `RELEASE_*` value is unknown if an unanalysed source may set it.
       const unread = container?.unread ?? findUnevaluatedMention(key);
       variables.set(key, {
         value: unread && key.startsWith('RELEASE_') ? [{ label: `\${${key}}`, variable: key, unread }] : value,
@@ -294,7 +295,7 @@ function scriptsIn(words: readonly string[]): readonly string[] {
   return index < 0 || words.length > 200 ? [words.join(' ')] : [words[index + 1] ?? '', ...scriptsIn(words.slice(index + 3))];
 }
 
-/** The flags in a variable such as `ERL_AFLAGS`. */
+/** Parses the VM flags in a variable such as `ERL_AFLAGS`. */
 function flagsIn(holder: string, variable: Variable | undefined, files: readonly TextFile[]): readonly (readonly [string, Flag])[] {
   if (!variable) return [];
   const value = withDefaults(variable.value);

@@ -6,7 +6,10 @@ import type { Place } from '../../text/positions';
 import type { ruleIdByProblem } from './contradictions';
 
 export interface Formation {
-  /** One for each release in each production-like environment. Never empty: without deployment files the platform is unknown. */
+  /**
+   * One per container and release in each production-like environment. Never empty: a project without deployment files gets entries with an
+   * unknown platform.
+   */
   readonly deployments: readonly Deployment[];
   /** Deployments from example files, listed only if no other file definitely describes production. Rules ignore them. */
   readonly samples?: readonly Deployment[];
@@ -58,8 +61,8 @@ export interface Deployment {
 export interface SkippedDeploymentFile {
   readonly path: string;
   /**
-   * `name`: the path suggests development, tests or an example. `unmatched`: none of its containers belongs to this project. `format`: the
-   * format is not supported.
+   * `name`: the path suggests development, tests or an example. `unmatched`: none of its containers was recognised as this project.
+   * `unreadable`: parsing failed. `format`: the format is not supported.
    */
   readonly reason: 'name' | 'unmatched' | 'unreadable' | 'format';
 }
@@ -84,7 +87,10 @@ export interface NodeName {
 /** `address` is an IP address of either family, `hostname` has no dot, `fqdn` has one. */
 export type HostKind = 'ipv4' | 'ipv6' | 'address' | 'loopback' | 'hostname' | 'fqdn' | 'unknown';
 
-/** `build`: `mix release` generates one, so two builds differ. `literal`: it is written in a file. `variable`: from the environment. */
+/**
+ * Where the cookie comes from. `build`: `mix release` generates it, so two builds differ. `literal`: a file contains it. `secret`: a
+ * platform secret. `variable`: the environment, or a computed value.
+ */
 export type CookieSource = 'build' | 'literal' | 'secret' | 'variable';
 
 /** How a strategy finds its peers. `runners` means that the node starts them itself, as FLAME does. */
@@ -147,7 +153,7 @@ export interface Check {
   /** One or two sentences with code in backticks: what to check, and what happens if it is wrong. */
   readonly message: string;
   readonly place: Location;
-  /** One shell command, and what it shows if all is well. */
+  /** A shell command with which the user can do the check, and its expected output. */
   readonly confirm: { readonly command: string; readonly expect: string };
   /** Indexes into `Formation.deployments`. */
   readonly deployments: readonly number[];

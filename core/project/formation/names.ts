@@ -43,12 +43,13 @@ export function* checkNodeNames(subject: CheckContext): Iterable<Problem | Manua
 }
 
 /**
- * Whether the discovery is on, or is a topology that no environment variable switches. Even a conditional one is presumably used somewhere.
+ * Whether the discovery is enabled, or is a topology that does not depend on an environment variable. A topology under any other condition
+ * is assumed to run in some deployment.
  */
 const isIntendedToRun = (dialer: DiscoveryDialer): boolean =>
   isDiscoveryEnabled(dialer) || (dialer.site.topology !== undefined && !dialer.site.isSwitched);
 
-/** The basename that discovery looks for, or else the name of the release. */
+/** Returns the basename that discovery looks for if it is a plain literal, or else the release name. */
 const suggestedBasename = ({ node, dialers }: CheckContext): string =>
   shellSafeLiteral(dialers.find(({ basename }) => basename)?.basename, node.release?.name ?? 'app');
 
@@ -219,7 +220,7 @@ function invalidName(subject: CheckContext, name: Name, hasWrongMode: boolean): 
   }
   const strings = (text: SymbolicText): string => text.filter((each) => typeof each === 'string').join('');
   const unexpanded = /\$[({]?\w+[)}]?/.exec(strings([...name.base, '@', ...name.host]))?.[0];
-  // An entry point may expand what the platform does not.
+  // The image's entry point may expand a variable that the Dockerfile leaves unexpanded.
   if (unexpanded !== undefined && place.path !== node.container?.command?.place.path && place.path === node.image?.path) return undefined;
   if (unexpanded !== undefined) {
     const hint = node.container?.pod
@@ -307,7 +308,7 @@ function hostWithoutDot(subject: CheckContext): readonly Problem[] {
   );
   const isSeveral = alike.length > 1 || hasSeveralReplicas(node);
   const active = dialers.filter((dialer) => isDiscoveryEnabled(dialer) && !dialer.site.isCustom);
-  // With several such nodes it does not matter which discovery is enabled: none can connect them.
+  // If several nodes have dotless hosts, no discovery can connect them, so it does not matter which one is enabled.
   const isProven =
     active.length > 0
       ? isSeveral || cluster.length === 1

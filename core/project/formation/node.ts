@@ -47,7 +47,7 @@ type NameFlag = Flag & { readonly mode: 'long' | 'short' };
 
 export interface Node extends Launch {
   readonly name: Setting<Name>;
-  /** Whether the name is final, meaning that no platform setting outside the project's files can override it. */
+  /** Whether the name is considered final: the platform's variables are in the project's files, or they cannot override the name. */
   readonly isNameCertain: boolean;
   /** `isOffByDefault` marks a mode that is unknown because the platform may override a default of `none`. */
   readonly distribution: Setting<'long' | 'short' | 'none'> & { readonly isOffByDefault?: true };
@@ -117,7 +117,10 @@ export function unknownSetting(text: SymbolicText, place: Place | undefined): Se
   return unread ?? { reason, place };
 }
 
-/** Returns an environment variable's value, or undefined if it is empty or no file sets it. */
+/**
+ * Returns an environment variable's value, or undefined if it is empty or unset. The value has unknown parts if an unanalysed source may
+ * set it.
+ */
 function readVariable(command: CommandEnvironment, name: string): (Partial<Variable> & { readonly value: SymbolicText }) | undefined {
   const value = withDefaults(command.lookUp(name));
   const isUnset = value.every(

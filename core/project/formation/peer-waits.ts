@@ -59,7 +59,7 @@ function countWhenIsolated(file: FileFacts, e: Expr): number | undefined {
   return listed && Number(listed.self);
 }
 
-/** Whether a comparison tests for more nodes than an isolated node sees. */
+/** Whether the comparison may test for more nodes than an isolated node sees. A non-numeric or unknown threshold counts. */
 function comparisonNeedsPeers(file: FileFacts, { operator, left, right }: Binary): boolean {
   const alone = /^(?:[<>]=?|[=!]==?)$/.test(operator) ? countWhenIsolated(file, left) : undefined;
   if (alone === undefined) return false;
@@ -80,7 +80,7 @@ const conditionsOf = (e: Expr): readonly Expr[] =>
 
 const isFailure = (e: Expr): boolean => /^(?:false|error|not_ready|unhealthy|service_unavailable)$/.test(atomOrTagOf(e) ?? '');
 
-/** The inputs of a success condition. `test` locates a check for peers in the same file. */
+/** The inputs of a condition that must hold for a probe or a wait to succeed. `test` locates a check for peers in the same file. */
 interface SuccessInputs {
   readonly test: Place | undefined;
   /** The called functions, to be followed into other files. */
@@ -155,7 +155,7 @@ export function peerTestAt({ code }: ProjectFacts, probed: string): Place | unde
 
 const abortsStartup = (e: Expr): boolean => atomOrTagOf(e) === 'stop' || /^(?:Kernel\.(?:raise|exit)|System\.halt)$/.test(calledName(e));
 
-/** Finds calls that block forever or crash while the node has no peers. */
+/** Finds calls that may block forever or crash while the node has no peers. */
 const peerWaitsIn = (file: FileFacts) => {
   const forTables = callsTo(file, [waitForTables]).filter((call) => {
     const [parent] = ancestorsOf(file, call);
@@ -206,7 +206,10 @@ function startsAfterHttpServer({ children, code }: ProjectFacts, module: string)
   );
 }
 
-/** A call that keeps the application from serving HTTP until another node is there. */
+/**
+ * Returns the location of a call that blocks the boot, before an HTTP server starts, until another node is up. Waits for Mnesia tables
+ * count only if `hasDisk`.
+ */
 export function bootWaitOf(project: ProjectFacts, hasDisk: boolean): Place | undefined {
   const { code, children } = project;
   const blocksBoot = ({ function: fn, at }: CallSite): boolean =>

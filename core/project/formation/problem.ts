@@ -36,7 +36,7 @@ export const placeOf = ({ path, range }: Place): Place => ({ path, range });
 export const relatedLocation = (place: Place | undefined, message: string): Problem['others'] =>
   place ? [{ ...placeOf(place), message }] : [];
 
-/** The first match in a file, or in a range of it. If the pattern ends with a group, the result is only that part. */
+/** Returns the location of the first match in a file or a range of it. If the pattern ends with a group, locates only that group. */
 export function matchIn(
   { project }: CheckContext,
   { path, range }: Pick<Place, 'path'> & Partial<Place>,
@@ -68,7 +68,7 @@ export function isSimilarName(name: string, wanted: string): boolean {
   return short === long || long.startsWith(`${short}_`);
 }
 
-/** Whether discovery looks for nodes like this one, not for those of another application. */
+/** Whether discovery is known to look for this node's own basename, rather than that of another application. */
 export function targetsOwnBasename({ name }: Node, { basename, finder }: DiscoveryDialer): boolean {
   if (!basename) return finder.basename === undefined;
   return name.value !== undefined && isComparable(basename) && displayText(name.value.base) === displayText(basename);

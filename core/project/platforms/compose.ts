@@ -22,7 +22,8 @@ export const replicaCountsOf = (service: DocumentNode): readonly DocumentNode[] 
   [nodeAtPath(service, 'deploy', 'replicas'), nodeAtPath(service, 'scale')].flatMap((each) => each ?? []);
 
 /**
- * `folder` is the name of the project directory. An override file such as `compose.prod.yaml` is merged onto the `compose.yaml` beside it.
+ * Returns a container for each Compose service. An override file such as `compose.prod.yaml` is merged onto the `compose.yaml` beside it.
+ * `folder` is the name of the project directory.
  */
 export function composeContainers(files: Files, folder: string): readonly Container[] {
   const roots = new Map<string, DocumentNode>();
@@ -57,7 +58,7 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
   const entrypoint = nodeAtPath(service, 'entrypoint');
   const command = nodeAtPath(service, 'command') ?? entrypoint;
   const words = wordsOf(command);
-  // An image with Elixir and no release is for development, unless the service starts a named node.
+  // An image with Elixir and no release is assumed to be for development, unless the service starts a named node.
   const runsNode = /\b(?:mix|distillery\.)[^\n]{0,200}?\brelease\b/.test(files.get(dockerfile) ?? '') || / --s?name /.test(words.join(' '));
   const environment = environmentOf(files, directory, layers);
   const isBuiltHere = (runsNode || environment.variables.has('RELEASE_NODE')) && (isHere(directoryOf(dockerfile)) || isHere(context));

@@ -13,7 +13,7 @@ import { kustomizeBundles } from './kustomize';
 import { type Container, containerHasName, type Files, ownContainers, runsElixir } from './workload';
 
 export interface OwnContainer extends Container {
-  /** Whether the container definitely runs this project in production. */
+  /** Whether the evidence is strong enough to treat the container as this project's production deployment. */
   readonly isSure: boolean;
   /** The paths of fully parsed files. Any variable that they set is either in `variables` or meant for another container. */
   readonly understood: ReadonlySet<string>;
@@ -39,7 +39,9 @@ export function samplesIn(texts: readonly TextFile[], names: readonly string[], 
 
 const filesOf = (some: readonly TextFile[]): Files => new Map(some.map(({ path, text }) => [path, text]));
 
-/** `names` lists the project's applications and releases. `folder` is the name of its directory. */
+/**
+ * Returns the containers that appear to run the project. `names` lists its applications and releases, and `folder` is its directory name.
+ */
 export function containersIn(
   texts: readonly TextFile[],
   names: readonly string[],

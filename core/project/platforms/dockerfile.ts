@@ -117,7 +117,7 @@ export function readDockerfile(text: string): ImageFacts {
   function readCopy(range: Range): void {
     const words = execForm(joined(range)) ?? joined(range).trim().split(/\s+/);
     const sources = words.slice(0, -1).filter((word) => !word.startsWith('--'));
-    // Only these well-known directories and plain files are sure not to contain `rel/`.
+    // Assume that these well-known directories and plain files do not contain `rel/`. Any other source may.
     const isPiece = (source: string): boolean =>
       /(?:^|\/)(?:mix\.[\w*]+|config|lib|priv|assets|apps|test|deps|[\w-]+\.\w+|[A-Z]+)(?:\/|$)/.test(source);
     if (sources.some((source) => /\brel\b/.test(source) || !isPiece(source)) || words[0]?.startsWith('--from')) stage.hasRel = true;

@@ -82,7 +82,7 @@ function withoutTemplates(text: string): string {
     .replace(/\{\{(?:[^}]|\}(?!\})){0,500}\}\}/g, (inside) => inside.replace(/[^\r\n]/g, unknownMark));
 }
 
-/** `locate` maps a range of the text to the file that it comes from. */
+/** Parses the YAML documents in the text. `locate` maps a range of the text to its location in the original file. */
 export function parseDocuments(text: string, locate: (range: Range) => Place): Documents {
   const roots: DocumentNode[] = [];
   const error = readDocuments(text, (tree) => {
@@ -122,7 +122,10 @@ function dataOf(tree: YamlTree, root: Node, text: string, locate: (range: Range)
   return convert(root);
 }
 
-/** Mappings merge key by key, and lists of named mappings by name if `byName`. Anything else in `over` replaces what `base` has. */
+/**
+ * Merges `over` onto `base`. Mappings merge by key and, with `byName`, lists merge by their items' `name`. Any other value in `over`
+ * replaces the one in `base`.
+ */
 export function mergeDocuments(base: DocumentNode | undefined, over: DocumentNode, byName: boolean, depth = 0): DocumentNode {
   if (depth > 12) return over;
   if (base?.entries && over.entries) {

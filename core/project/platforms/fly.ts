@@ -1,4 +1,4 @@
-/** Reads the machine count and environment variables from `fly.toml`. */
+/** Reads `fly.toml` and describes its app as a container: machine count, environment variables, image, command and volumes. */
 
 import { type AST, ParseError, parseTOML } from 'toml-eslint-parser';
 import { directoryOf } from '../../text/paths';

@@ -8,7 +8,7 @@ import { podTemplateOf, resourcesIn } from './kubernetes';
 import { unknownMark } from './values';
 import type { Files, ResourceBundle } from './workload';
 
-/** The directories of the charts, with a closing `/` unless empty. */
+/** Returns the directory of each Helm chart, with a trailing `/`. A chart at the root gives an empty string. */
 export const chartsIn = (files: Files): readonly string[] =>
   [...files.keys()].filter((path) => /(?:^|\/)Chart\.yaml$/.test(path)).map((path) => path.slice(0, -'Chart.yaml'.length));
 
@@ -42,7 +42,7 @@ function renderChart(files: Files, chart: string): readonly ResourceBundle[] {
   return [...(hasProduction ? [] : [{ environment: 'prod', values: defaults }]), ...overrides].map(
     ({ environment, values }): ResourceBundle => {
       const unknown: DocumentNode = { place: description.place, outer: description.outer, scalar: unknownMark };
-      // A doubled mark is an unknown name that conditions can still evaluate. A single mark would make the condition unknown too.
+      // Double the mark, so that conditions treat the name as an ordinary non-empty string. A single mark would make them unknown.
       const named: DocumentNode = { ...unknown, scalar: unknownMark.repeat(2) };
       const context: readonly (readonly [string, DocumentNode | undefined])[] = [
         ['Values', values],

@@ -40,7 +40,7 @@ export const podSpecOf = (resource: DocumentNode): DocumentNode | undefined => n
 const relevantKindPattern =
   /\bkind["']?: *["']?(?:Pod|Deployment|StatefulSet|DaemonSet|Replica|Rollout|Service|ConfigMap|Horizontal|Role|ClusterRole|NetworkPolicy|List)/;
 
-/** The resources of a file, if it has any that matter to a cluster. */
+/** Returns all Kubernetes resources in the file, or none if its text names no kind that is relevant to clustering. */
 export const resourcesOfFile = (path: string, text: string): readonly DocumentNode[] =>
   relevantKindPattern.test(text) ? documentsOf(path, text).roots.flatMap(resourcesIn) : [];
 

@@ -33,7 +33,7 @@ export function overridesOf(container: Container, files: readonly TextFile[]): r
   return (groups.length > 0 ? groups : [cmd]).map((args) => ({ entrypoint: own, args: args?.words.length ? args : undefined }));
 }
 
-/** Compose and Fly.io split a string into words themselves, and start no shell for it. */
+/** Converts a list or a string to an argv. Compose and Fly.io split a string into words themselves, without starting a shell. */
 function argvOf(data: DocumentNode | undefined): Argv | undefined {
   if (data?.items) return { words: textsAt(data), place: data.place, places: data.items.map(({ place }) => place) };
   const words = textAt(data)?.match(/(?:"(?:[^"\\]|\\[\s\S])*"|'[^']*'|[^\s"'])+/g);
@@ -107,7 +107,7 @@ function settingIn(data: DocumentNode, key: string, otherwise: number, place: Pl
 
 const secondsPerUnit: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
 
-/** A number of seconds, or a duration such as `1m30s`. */
+/** Parses a number of seconds, or a duration such as `1m30s`, into seconds. */
 function secondsOf(data: DocumentNode): number | undefined {
   const text = textAt(data) ?? '';
   if (!/^(?:\d+(?:\.\d+)?(?:h|ms|m|s))+$/.test(text)) return countOf(data);
@@ -128,6 +128,6 @@ function sleepIn(hook: DocumentNode | undefined): GracePeriod['sleep'] {
   return written && seconds > 0 ? { ...written.place, seconds } : undefined;
 }
 
-/** Whether a `preStop` hook stops the node itself, so that no signal is needed. */
+/** Whether a `preStop` hook mentions `stop`, `kill` or `pkill`, and so presumably stops the node without needing a signal. */
 export const isStoppedByHook = (container: Container): boolean =>
   /\bstop\b|\bp?kill\b/.test(textsAt(preStopOf(container), 'exec', 'command').join(' '));

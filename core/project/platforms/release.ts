@@ -1,10 +1,10 @@
-/** Parses the VM flags and environment variables that configure distribution, with their source ranges. */
+/** Parses the VM flags and environment variables that configure distribution, and `.tool-versions`, with source ranges. */
 import type { Range } from '../../text/positions';
 
 /** A flag of the VM (`-setcookie`, `-kernel prevent_overlapping_partitions`) or a variable (`RELEASE_NODE`) with its value. */
 export interface ReleaseSetting {
   readonly name: string;
-  /** As written, without the quotes around it; empty for a flag that takes none. */
+  /** The value as written, without surrounding quotes. Empty for a flag that has no value. */
   readonly value: string;
   /** The range of the name and the value together. */
   readonly range: Range;
@@ -170,7 +170,7 @@ function isCommented(text: string, at: number): boolean {
   return line.length === lineLimit || /(?:^|\s)#/.test(line);
 }
 
-/** Where a word of the shell ends: at white space or `;` outside of quotes, `$(…)`, `${…}` and backticks. */
+/** Returns the end offset of a shell word: the first whitespace, `;`, `&`, `|` or `)` outside quotes, `$(…)`, `${…}` and backticks. */
 export function endOfWord(text: string, start: number): number {
   const closers: string[] = [];
   const limit = Math.min(text.length, start + wordLimit);

@@ -16,7 +16,7 @@ import {
 export interface ExpansionContext {
   readonly release: SymbolicText;
   readonly hostname: string | UnknownPart;
-  /** Whether `/etc/hosts` has the `fly-local-6pn` line; undefined where the platform is not known. */
+  /** Whether the node runs on Fly.io, where `/etc/hosts` has a `fly-local-6pn` line. Undefined if the platform is unknown. */
   readonly isOnFly: boolean | undefined;
   lookUp(name: string): SymbolicText;
   assign(name: string, value: SymbolicText): void;

@@ -21,7 +21,7 @@ export interface Shell {
 }
 
 export interface ShellEnvironment extends Omit<ExpansionContext, 'lookUp' | 'assign'> {
-  /** The value of a variable that the script and the files before it do not set. */
+  /** Returns the value of a variable that neither the script nor the previously applied files set. */
   outside(name: string, unread: UnreadSource | undefined): SymbolicText;
 }
 
@@ -67,7 +67,9 @@ function tokensOf(text: string): readonly Token[] {
   return tokens;
 }
 
-/** `locate` maps a range of the script to its file. */
+/**
+ * Interprets the script, starting from the state `before`, and returns the resulting variables. `locate` maps a script range to its file.
+ */
 export function runShell(script: string, locate: (range: Range) => Place, before: Shell, around: ShellEnvironment): Shell {
   const tokens = tokensOf(withoutEex(script));
   let [index, depth] = [0, 0];
@@ -232,7 +234,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     const text = inner.text.startsWith('"') ? quoted.replace(/\\(["$\\`])/g, '$1') : quoted;
     const { variables, unread } = state;
     const after = runShell(text, () => locate(inner), { variables, ...(unread && { unread }) }, around);
-    // Keep a subshell's variables only if that subshell starts the node.
+    // Keep a subshell's variables only if its text suggests that it starts the node.
     if (/\b(?:exec|start|server|elixir|iex)\b/.test(text)) state = { ...state, ...after, variables: new Map(after.variables) };
   }
 

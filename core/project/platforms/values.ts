@@ -4,7 +4,10 @@ import type { HostKind } from '../formation/model';
 
 export type SymbolicText = readonly (string | UnknownPart)[];
 
-/** A hole in a symbolic text: a part that the files do not determine. Equal labels mean equal values, unless `unread` is set. */
+/**
+ * A hole in a symbolic text: a part that the files do not determine. Parts are compared by label, which is not reliable for a generic label
+ * such as `<unknown>`, or if `unread` is set.
+ */
 export interface UnknownPart {
   /** The display text, such as `<pod IP>` or `${POD_IP}`. */
   readonly label: string;
@@ -67,7 +70,7 @@ export const literalOf = (text: SymbolicText): string | undefined =>
 export const withDefaults = (text: SymbolicText): SymbolicText =>
   text.flatMap((part) => (typeof part !== 'string' && part.fallback && !part.unread ? withDefaults(part.fallback) : [part]));
 
-/** Returns undefined if the text may or may not be empty. */
+/** Whether the text is empty. Returns undefined if that depends on an unknown part. */
 export function isEmpty(text: SymbolicText): boolean | undefined {
   const isFilled = (part: string | UnknownPart): boolean => (typeof part === 'string' ? part !== '' : part.isSet === true);
   if (text.some(isFilled)) return false;
@@ -142,7 +145,7 @@ export const secretOf = (source: string, place: Place): Variable => ({
   place,
 });
 
-/** The `NAME=value` lines of an env file. */
+/** Parses the `NAME=value` lines of an env file. A value that contains `$` or `#` is treated as unknown. */
 export function readEnvFile(path: string, text: string): Variables {
   const variables = new Map<string, Variable>();
   for (const match of text.matchAll(/^(?:export )?(\w+)=(.*)$/gm)) {

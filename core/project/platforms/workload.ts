@@ -76,7 +76,7 @@ export function resolvePath(directory: string, path: string): string {
   return parts.join('/');
 }
 
-/** The environment that a path names, such as `k8s/staging/app.yaml`. */
+/** Returns the deployment environment named in a path: `staging` for `k8s/staging/app.yaml`. */
 export function environmentIn(path: string): string | undefined {
   const name = /(?:^|[/._-])(prod|production|staging|stage|qa|uat|preprod|sandbox|demo)(?=[/._-]|$)/i.exec(path)?.[1]?.toLowerCase();
   return name === 'production' ? 'prod' : name;
@@ -146,7 +146,7 @@ export interface ResourceBundle {
 
 export interface Pod {
   readonly bundle: ResourceBundle;
-  /** The Deployment, StatefulSet or Pod. */
+  /** The resource that runs the pod, such as a Deployment, a StatefulSet or a bare Pod. */
   readonly workload: DocumentNode;
   readonly spec: DocumentNode;
   readonly labels: DocumentNode | undefined;

@@ -132,7 +132,7 @@ function collectEnvSettings(to: Collector, data: DocumentNode | undefined): void
 
 /**
  * Returns the workloads that may run the project. `names` lists its applications and releases. A single replica disables the cluster rules,
- * so such a workload counts only if it is clearly this project's, in production.
+ * so such a workload needs stronger evidence of being this project's, and must not be in a development or sample file.
  */
 export function ownWorkloads<Found extends Workload & { readonly path: string }>(
   all: readonly Found[],

@@ -6,7 +6,10 @@ import { resultsOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isAtom, tupleItems } from '../../elixir/ir';
 
-/** `error`: the start fails; `foreign`: `{:ok, pid}` with the pid of the other process; `ignore`: `:ignore`. */
+/**
+ * The result of `start_link` when the name is taken: an `error`, `:ignore`, or `foreign`, meaning `{:ok, pid}` with the existing process's
+ * pid.
+ */
 export interface NameTakenResult {
   readonly kind: 'error' | 'foreign' | 'ignore';
   /** The returned expression. */

@@ -45,7 +45,7 @@ export interface ClusterName {
   readonly term: Expr;
   readonly at: Expr;
   readonly made?: NameFromOtherFile;
-  /** Another branch gives the process a local name. */
+  /** Whether the name can also be a literal that is not a cluster-wide name, such as a local atom in another branch. */
   readonly isConditional?: boolean;
 }
 
@@ -86,7 +86,7 @@ export function traceClusterName(file: FileFacts, e: Expr, project?: ProjectFact
   return name && { ...name, isConditional: ends.has('literal') };
 }
 
-/** Whether the name contains a node-specific value: `node()`, `self()` or a reference. */
+/** Whether the name may contain a node-specific value: `node()`, `self()` or a reference. */
 export function isNodeSpecificName(file: FileFacts, { term, made }: ClusterName): boolean {
   return made?.isOfThisNode ?? containedIn(file, term).some((part) => mayComeFrom(file, part, 'this-node', 'self', 'reference'));
 }
@@ -158,8 +158,8 @@ export function namedStartsIn(file: FileFacts, project?: ProjectFacts): readonly
 }
 
 /**
- * Returns `same` if the name consists of constants and settings, and so is equal on every node. Returns `given` if it also depends on the
- * caller's input, and undefined otherwise.
+ * Returns `same` if the name consists of constants and settings, and so is presumably equal on every node. Returns `given` if it also
+ * depends on a parameter or a field, and undefined otherwise.
  */
 export function nameSharingOf(file: FileFacts, term: Expr): 'same' | 'given' | undefined {
   let shared: 'same' | 'given' = 'same';
@@ -193,7 +193,7 @@ export interface Registration {
   readonly resolver?: Expr;
 }
 
-/** Every function that registers a name, for triggers. */
+/** The known functions that register a cluster-wide name. Rules use them as triggers. */
 export const registerFunctions = functionsWithEffect('registers name');
 
 /** Returns the file's explicit registration calls in source order. Excludes `name:` options. */
@@ -249,7 +249,7 @@ export interface Lookup {
   readonly absent: 'undefined' | 'nil' | 'empty';
 }
 
-/** Every function that looks a name up, for triggers. */
+/** The known functions that can look up a cluster-wide name. Rules use them as triggers. */
 export const lookupFunctions: readonly string[] = [...functionsWhere(({ absent }) => absent !== undefined), 'GenServer.whereis/1'];
 
 /** Parses a call as a cluster-wide name lookup, or returns undefined if it is not one. */

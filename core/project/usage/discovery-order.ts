@@ -33,7 +33,7 @@ export function startsDiscovery(code: Code, module: string, hops = maxCallDepth 
   return [...named].some((each) => each !== module && startsDiscovery(code, each, isSupervisor ? hops - 1 : 0));
 }
 
-/** The modules that a supervisor starts, in their order. A function of another file that returns children counts as its module. */
+/** Returns the modules that a supervisor call starts, in order. A call such as `Other.children()` appears as `Other`. */
 export function startOrderOf(file: FileFacts, { args: [list] }: Call): readonly string[] {
   const specs = list ? [...orderOf(file, list).later.keys()] : [];
   return specs.map((spec) => specOf(file, spec).module.replace(/\.[a-z].*/, ''));

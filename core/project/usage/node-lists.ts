@@ -7,8 +7,8 @@ import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 
 /**
- * Returns the expression to replace so that `list` holds the configured nodes. Returns undefined if other code relies on it to see which
- * nodes are up.
+ * Returns the expression to replace so that `list` holds the configured nodes. Returns undefined if `list` does not come from the visible
+ * nodes, or if other code may need that value to see which nodes are up.
  */
 export function replaceableNodeList(file: FileFacts, list: Expr): Expr | undefined {
   const visible = visibleListBehind(file, list);

@@ -8,8 +8,8 @@ import { type Expr, isAtom, isVariable, tupleItems, type Variable } from '../../
 import { clusterNameOf } from './cluster-names';
 
 /**
- * `node`: the target addresses another node or a cluster-wide name. `server`: it is some other pair, which is `{name, node}` only if the
- * callee expects a server reference.
+ * `node`: the target appears to address another node, or is a cluster-wide name. `server`: the target is some other two-tuple, which means
+ * `{name, node}` only if the callee expects a server reference.
  */
 export type Remoteness = 'node' | 'server' | undefined;
 

@@ -1,4 +1,4 @@
-/** Where values leave this VM: other nodes, disks, databases, other systems. */
+/** Finds calls through which values leave the VM: to other nodes, disks, databases or external systems. */
 
 import { mayComeFrom } from '../../analysis/values/origins';
 import type { FileFacts } from '../../elixir/facts';
@@ -17,7 +17,7 @@ export interface Sink {
 /** A call on a receiver that is named after a store: `storage().insert(…)`. */
 const storeWrite = /^(?:storage|repo)\.insert$/;
 
-/** Every call of the file through which values leave this VM. */
+/** Returns the file's recognised calls through which values leave the VM, in source order. */
 export function sinksIn(file: FileFacts, versions?: IsVersionBefore): readonly Sink[] {
   const sinks = [...file.calls.values()].flat().flatMap((call) => sinkOf(file, call, versions) ?? []);
   return sinks.filter(({ data }) => data.length > 0).sort((a, b) => a.call.range.start - b.call.range.start);
@@ -45,8 +45,8 @@ function sinkOf(file: FileFacts, call: Call, versions: IsVersionBefore | undefin
 }
 
 /**
- * Whether the expression is `{name, node}`, a `:via` tuple of a cluster-wide registry, or a `{:global, name}` that contains no `self()` or
- * reference.
+ * Whether the expression is a tuple that may address another node: a `:via` tuple of a cluster-wide registry, a `{:global, name}` without
+ * `self()` or a reference, or any other pair except `{:local, name}`.
  */
 export function isRemoteTarget(file: FileFacts, e: Expr | undefined): boolean {
   if (e?.kind !== 'tuple') return false;

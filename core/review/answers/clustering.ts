@@ -62,7 +62,7 @@ export const transportOf = ({ libraries }: ReviewedCluster): string | undefined 
 const hasOnlyWeakSign = ({ signs: [only, other], discovery }: ReviewedCluster): boolean =>
   !other && (only?.what === '{:global, name}' || (only?.what === dnsClusterPackage && discovery.every(({ state }) => state !== 'started')));
 
-/** Whether the files fail to show that the nodes ever connect. */
+/** Whether the project may run as a single node, because its files do not show that nodes ever connect. */
 export const mayRunAlone = (cluster: ReviewedCluster): boolean =>
   cluster.evidence !== 'signs' ||
   cluster.package !== undefined ||

@@ -11,7 +11,7 @@ import { hazardsIn, isCoveredByFindings } from './split-brain';
 
 export interface SortedFindings {
   readonly causes: readonly ReviewFinding[];
-  /** The errors and warnings that are not split-brain `causes`. */
+  /** The other serious findings: errors, warnings and, in a cluster, those whose severity was lowered for lack of cluster evidence. */
   readonly others: readonly ReviewFinding[];
   readonly minor: readonly ReviewFinding[];
 }

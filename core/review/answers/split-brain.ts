@@ -13,7 +13,7 @@ import { coverageGapText, wrapperPoints } from '../scope';
 import { type UnusedReason, unusedTexts } from '../unused';
 import { mayHoldState } from '../wrapped';
 
-/** Rules whose findings mean that two nodes can both act as the sole leader, owner or writer. */
+/** Rules whose findings count towards split-brain risk: two nodes can both lead, own or write, or nodes can disagree on membership. */
 export const splitBrainRules: readonly string[] = [
   'bootstrap-by-sleep',
   'clock-wall-lease',
@@ -51,7 +51,10 @@ export const isCoveredByFindings = (part: ReviewedPart, causes: readonly ReviewF
 
 const unknownRiskText = 'Unknown: only informational findings point to code that could allow two holders.';
 
-/** `possible` holds the informational findings of the split-brain rules. `found` holds all parts, including unused ones. */
+/**
+ * Rates the split-brain risk. `causes` and `possible` are the serious and the informational findings of `splitBrainRules`. `found` holds
+ * all parts, including unused ones.
+ */
 export function splitBrainAnswer(
   facts: ReviewFacts,
   causes: readonly ReviewFinding[],

@@ -125,7 +125,10 @@ const listsNodes = (code: Code, fn: Summary): boolean =>
   });
 const nodeListEffects: ReadonlySet<LibraryEffect> = new Set(['lists nodes']);
 
-/** Whether the call runs on all nodes: in a multicall, or in a remote call whose function iterates over the node list. */
+/**
+ * Whether the call appears to run on all nodes: it is in a multicall, or in a remote call made by a function that reads the node list
+ * without picking one node.
+ */
 function runsOnAllNodes(code: Code, site: CallSite): boolean {
   const step = stepAt(site);
   const runners = [...step.under, ...(libraryOf(code, step)?.callback ? [step.calls] : [])].filter((name) => remoteCallFunctions.has(name));
@@ -143,7 +146,9 @@ const pickOneElementPattern = /^(?:Enum\.(?:random|at|find|m(?:in|ax)\w*)|Kernel
 
 const remoteCallEffects: ReadonlySet<LibraryEffect> = new Set(['runs on other nodes']);
 
-/** Whether a function of the project makes a remote call to each of several nodes. */
+/**
+ * Whether a project function appears to make a remote call to every node, judging by a multicall, its use of the node list, or its name.
+ */
 function fansOut(code: Code, fn: Summary): boolean {
   const isForAll = /(?:^|_)(?:all|each|every)_(?:\w{1,40}_)?nodes?|everywhere/.test(fn.name) || iteratesOverNodes(code, fn);
   return (
@@ -152,7 +157,10 @@ function fansOut(code: Code, fn: Summary): boolean {
   );
 }
 
-/** The calls that a wrapper runs on all nodes: `Cluster.on_all_nodes(fn -> Cache.drop(id) end)`, `Cluster.multicast(Cache, :drop, [id])`. */
+/**
+ * Returns the calls that `wrapper` runs on all nodes: `Cache.drop` in `Cluster.on_all_nodes(fn -> Cache.drop(id) end)` or in
+ * `Cluster.multicast(Cache, :drop, [id])`.
+ */
 function sitesFannedOutBy(code: Code, wrapper: Summary): readonly CallSite[] {
   const isForAll = fansOut(code, wrapper);
   if (!isForAll && !wrapper.steps.some(({ calls }) => remoteCallFunctions.has(calls))) return [];
@@ -190,8 +198,8 @@ function remoteMessageHandlerCalls(code: Code, fn: Summary): readonly CallSite[]
 }
 
 /**
- * Returns `"Module index"` for each `handle_info/2` clause that matches a non-tuple or `{Module, …}`. Untagged tuples are excluded, since
- * they are replies from tasks or ports.
+ * Returns `"Module index"` for each `handle_info/2` clause that matches a non-tuple or `{Module, …}`. Other tuples without an atom tag are
+ * excluded, since they are usually replies from tasks or ports.
  */
 const untaggedInfoClausesIn = (file: FileFacts): readonly string[] =>
   file.modules.flatMap((module) =>
@@ -255,7 +263,7 @@ function updatedCacheName(code: Code, site: CallSite, start: CallSite): string |
 
 const cacheChange = new RegExp(String.raw`(?:${modulesWithEffect('clears cache').join('|')})\.(?:put|insert|del|update|clear)`);
 
-/** Quoted code has no facts, so a macro that defines a cache is read as text. */
+/** Finds `quote` blocks that contain both a cache update and a multi-node call. Searches their text, since quoted code has no facts. */
 function quotedCopiesIn(file: FileFacts) {
   return file.exprs.flatMap((e) => {
     const text = e.kind === 'quote' ? textOf(file, e.range) : '';

@@ -100,7 +100,7 @@ const ranksLocalNode = (file: FileFacts, test: Expr): boolean =>
     (e) => e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && [e.left, e.right].some((side) => isThisNode(file, side)),
   );
 
-/** Whether the hash's inputs are only constants and the node being ranked, so that it always picks the same node. */
+/** Whether the hash's inputs are only constants and the node being ranked, so that the choice does not depend on any key. */
 function hashesNoKey(file: FileFacts, hash: Expr): boolean {
   if (hash.kind !== 'call' || hash.args.length === 0) return false;
   const ranking = [...ancestorsOf(file, hash)].find((e) => e.kind === 'call' && /^(?:min|max|sort)_by$/.test(e.name));
@@ -153,7 +153,7 @@ function nodeSelectionsIn(file: FileFacts) {
   });
 }
 
-/** Returns the expressions that are compared with the local node, by equality, a pinned pattern or a guard. */
+/** Returns the expressions that are compared with `node()` or `self()`, by equality, a pinned pattern or a guard. */
 function comparisonsIn(file: FileFacts): readonly { readonly other: Expr }[] {
   const pinsThisNode = (pattern: Expr): boolean =>
     [...descendants(pattern)].some((e) => e.kind === 'unary' && e.operator === '^' && isThisNode(file, e));

@@ -70,11 +70,12 @@ function kindOfCall(file: FileFacts, call: Call): ExternalLock | undefined {
   return hasHolder && (isOnLeases || hasElectionVocabulary(file, call)) ? 'rowLease' : undefined;
 }
 
-/** A table or schema such as `leases` or `Shop.LeaderLock`. */
+/** Whether a table or schema name ends in a word like `lease`, `lock` or `leader`: `leases`, `Shop.LeaderLock`. */
 const isLeaseName = (name: string): boolean => /^[\w.]+$/.test(name) && /^(?:lease|lock|leader)s?$/.test(wordsIn(name).at(-1) ?? '');
 
 /**
- * Whether the expression is `node()` or a name like `holder`. This distinguishes a distributed lease from a domain one, such as a rental.
+ * Whether the expression is `node()` or a name like `holder`. This distinguishes a distributed lease from a business concept such as a
+ * rental lease.
  */
 function namesHolder(e: Expr): boolean {
   if (e.kind === 'call') return /^(?:Kernel\.node|Node\.self)$/.test(`${e.module}.${e.name}`);

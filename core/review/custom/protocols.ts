@@ -85,7 +85,7 @@ const reachesPeer = (file: FileFacts, e: Expr): boolean =>
     /^(?:abcast|multi_call)$/.test(e.name) ||
     (/^(?:send|cast|call)$/.test(e.name) && e.args[0] !== undefined && remotenessOf(file, e.args[0]) === 'node'));
 
-/** Whether a lock or a registry picks the leader. */
+/** Whether the expression takes a lock or uses a cluster-wide name, which suggests that the leader is not elected by messages. */
 const usesLockOrRegistry = (file: FileFacts, e: Expr): boolean =>
   Boolean(
     lockOf(file, e) ??

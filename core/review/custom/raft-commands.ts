@@ -27,7 +27,9 @@ function discardedCallsIn(file: FileFacts) {
   );
 }
 
-/** Returns the functions that the spawned process calls last. Earlier calls are ignored, since it may still report their result. */
+/**
+ * Returns the functions that the spawned process calls last. Earlier calls are ignored, since the process may still report their results.
+ */
 function calleesOf(args: readonly Expr[]): readonly string[] {
   return args.flatMap((arg, index) => {
     const next = args[index + 1];

@@ -16,6 +16,6 @@ const visibleNodes = defineFlow('visible nodes', {
   stopAt: (_file, e) => e.kind === 'call' && hasAnyEffect(e, 'runs on other nodes'),
 });
 
-/** `id` identifies an expression in the file at `path`. */
+/** Whether the expression with this `id`, in the file at `path`, may derive from the visible nodes. */
 export const isMadeOfVisibleNodes = (code: Code, path: string, id: number): boolean =>
   visibleNodes.at(code, path, id, [everything]).length > 0;
