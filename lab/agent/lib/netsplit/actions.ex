@@ -18,10 +18,10 @@ defmodule Netsplit.Actions do
   """
   @type role :: :runs | :builds | :edits | :seeds
 
-  @runners ~w(create update destroy run_action bulk_create bulk_update bulk_destroy update_many)a
-  @builders ~w(for_create for_update for_destroy for_action)a
-  @queries ~w(new for_read do_filter filter_input sort limit lock set_tenant set_context)a
-  @seeders ~w(seed! seed_many! upsert! update! generate generate_many)a
+  @run_functions ~w(create update destroy run_action bulk_create bulk_update bulk_destroy update_many)a
+  @builder_functions ~w(for_create for_update for_destroy for_action)a
+  @query_functions ~w(new for_read do_filter filter_input sort limit lock set_tenant set_context)a
+  @seed_functions ~w(seed! seed_many! upsert! update! generate generate_many)a
 
   @doc "Wraps the Ash functions in `modules` to call `handler.around/3`. Skips missing modules."
   @spec install(module, [module]) :: :ok
@@ -45,47 +45,53 @@ defmodule Netsplit.Actions do
   end
 
   @spec role(module, atom) :: role | nil
-  def role(Ash, name) when name in @runners, do: :runs
+  def role(Ash, name) when name in @run_functions, do: :runs
 
   def role(module, name) when module in [Ash.Changeset, Ash.ActionInput],
-    do: if(name in @builders, do: :builds, else: :edits)
+    do: if(name in @builder_functions, do: :builds, else: :edits)
 
-  def role(Ash.Query, name) when name in @queries, do: :edits
-  def role(module, name) when module in [Ash.Seed, Ash.Generator] and name in @seeders, do: :seeds
+  def role(Ash.Query, name) when name in @query_functions, do: :edits
+
+  def role(module, name) when module in [Ash.Seed, Ash.Generator] and name in @seed_functions,
+    do: :seeds
+
   def role(_module, _name), do: nil
 
   @doc "Returns the action that a call builds or runs, or nil if the arguments identify none."
-  @spec of(call) :: t | nil
-  def of({_module, name, [subject | rest]}) do
+  @spec for_call(call) :: t | nil
+  def for_call({_module, name, [subject | rest]}) do
     options = rest |> Enum.filter(&Keyword.keyword?/1) |> Enum.concat()
 
     case rest do
       [resource, action | _] when name in [:bulk_create, :update_many] ->
-        find(resource, action)
+        find_action(resource, action)
 
-      [action | _] when name in [:bulk_update, :bulk_destroy | @builders] ->
-        find(options[:resource] || resource(subject), action)
+      [action | _] when name in [:bulk_update, :bulk_destroy | @builder_functions] ->
+        find_action(options[:resource] || subject_resource(subject), action)
 
       _ ->
-        find(resource(subject), subject_action(subject) || options[:action] || {:primary, name})
+        find_action(
+          subject_resource(subject),
+          subject_action(subject) || options[:action] || {:primary, name}
+        )
     end
   end
 
-  def of(_call), do: nil
+  def for_call(_call), do: nil
 
-  defp resource([first | _]), do: resource(first)
+  defp subject_resource([first | _]), do: subject_resource(first)
 
-  defp resource(%struct{} = subject),
+  defp subject_resource(%struct{} = subject),
     do: if(resource?(struct), do: struct, else: Map.get(subject, :resource))
 
-  defp resource(other), do: other
+  defp subject_resource(other), do: other
 
   defp subject_action(%struct{action: action}) when struct in [Ash.Changeset, Ash.ActionInput],
     do: action
 
   defp subject_action(_subject), do: nil
 
-  defp find(resource, action) do
+  defp find_action(resource, action) do
     with true <- resource?(resource) and not Ash.Resource.Info.embedded?(resource),
          %{name: name} <- action_definition(resource, action),
          do: {resource, name},
@@ -110,9 +116,9 @@ defmodule Netsplit.Actions do
 
     found =
       for {resource, %{name: ^name} = interface} <- interfaces(module),
-          do: find(resource, Map.get(interface, :action) || name)
+          do: find_action(resource, Map.get(interface, :action) || name)
 
-    find(module, function) || List.first(found)
+    find_action(module, function) || List.first(found)
   end
 
   defp interfaces(module) do
@@ -138,8 +144,8 @@ defmodule Netsplit.Actions do
   def resource?(module), do: spark_kind(module) == Ash.Resource
 
   @doc "Whether this is a resource whose records are rows of a Repo."
-  @spec stored?(term) :: boolean
-  def stored?(module) do
+  @spec sql_resource?(term) :: boolean
+  def sql_resource?(module) do
     resource?(module) and
       Ash.Resource.Info.data_layer(module) in [AshPostgres.DataLayer, AshSqlite.DataLayer]
   end

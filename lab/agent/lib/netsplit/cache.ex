@@ -28,8 +28,8 @@ defmodule Netsplit.Cache do
   end
 
   @doc "Returns a cache key from the files' names, sizes and timestamps, without reading them."
-  @spec stamp([Path.t()]) :: binary
-  def stamp(files) do
+  @spec files_fingerprint([Path.t()]) :: binary
+  def files_fingerprint(files) do
     stamps =
       for file <- files, {:ok, info} <- [:file.read_file_info(file, [:raw, time: :posix])] do
         stat = File.Stat.from_record(info)

@@ -92,13 +92,17 @@ defmodule Netsplit.Changes do
         repo.query!(@volatile_routines_sql, [], log: false)
       end)
 
-    :persistent_term.put(__MODULE__, Enum.sort(Enum.uniq(routines() ++ Enum.concat(rows))))
+    :persistent_term.put(
+      __MODULE__,
+      Enum.sort(Enum.uniq(volatile_routines() ++ Enum.concat(rows)))
+    )
+
     nil
   end
 
   @doc "The names of the application's SQL functions and procedures that can write."
-  @spec routines() :: [String.t()]
-  def routines, do: :persistent_term.get(__MODULE__, [])
+  @spec volatile_routines() :: [String.t()]
+  def volatile_routines, do: :persistent_term.get(__MODULE__, [])
 
   @doc """
   Guesses from its words whether an SQL statement or fragment can write, without running it.
@@ -108,7 +112,7 @@ defmodule Netsplit.Changes do
     words = sql |> String.downcase() |> String.split(~r/[^a-z0-9_$\x80-\xff]+/)
     pairs = Enum.zip(words, tl(words))
 
-    Enum.any?(words, &(&1 == "truncate" or &1 in routines())) or
+    Enum.any?(words, &(&1 == "truncate" or &1 in volatile_routines())) or
       Enum.any?(pairs, &(&1 in @write_keyword_pairs)) or
       ("update" in words and "set" in words)
   end

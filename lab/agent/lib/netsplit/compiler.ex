@@ -5,11 +5,11 @@ defmodule Netsplit.Compiler do
   # compiler passes of this Elixir and OTP version.
   require Netsplit.JSON
 
-  @modules for {module, path} when is_list(path) <- :code.all_loaded(),
-               to_string(path) =~
-                 ~r{/(compiler-[\d.]+/ebin/|elixir/ebin/(elixir_|Elixir.Module))},
-               do: module
+  @compiler_modules for {module, path} when is_list(path) <- :code.all_loaded(),
+                        to_string(path) =~
+                          ~r{/(compiler-[\d.]+/ebin/|elixir/ebin/(elixir_|Elixir.Module))},
+                        do: module
 
   @spec load() :: term
-  def load, do: :code.ensure_modules_loaded(@modules)
+  def load, do: :code.ensure_modules_loaded(@compiler_modules)
 end

@@ -1,5 +1,7 @@
 defmodule Netsplit.Drill do
-  @moduledoc "The requests of `netsplit drill`. `lab/drill/agent.ts` describes them."
+  @moduledoc """
+  Handles the CLI's requests during `netsplit drill`. They are documented in `lab/drill/agent.ts`.
+  """
 
   alias Netsplit.Drill.{Calls, Look, Places, Program, Reports, Swallowed, Text}
 
@@ -12,7 +14,7 @@ defmodule Netsplit.Drill do
     Reports.start()
     Look.start(program[:traffic] not in [nil, []])
     if program[:version], do: Swallowed.start()
-    Map.put(Program.compile(program), :landmarks, Places.landmarks())
+    Map.put(Program.compile(program), :landmarks, Places.library_locations())
   end
 
   @spec look(%{

@@ -8,16 +8,19 @@ defmodule Netsplit.Edit do
   alias Netsplit.Race.Instrument
 
   @doc """
-  Compiles `text` as the content of `file`, on a node of a race whose application is stopped.
-  Afterwards `load/1` must load the `replaced` modules again, also after an error.
+  Compiles `text` as the content of `file`. Call it on a race node while the application is
+  stopped. Afterwards, even on error, reload the returned `replaced` modules with `load/1`.
   """
   @spec compile(%{file: Path.t(), text: String.t()}) :: map
   def compile(%{file: file, text: text}) do
     replaced = Instrument.compiled_from(file)
 
     case Enum.find(replaced, &Patch.wrapped?/1) do
-      nil -> Map.put(build(file, text), :replaced, Enum.map(replaced, &Atom.to_string/1))
-      module -> %{replaced: [], error: "the lab has put a stand-in into #{inspect(module)}"}
+      nil ->
+        Map.put(compile_in_memory(file, text), :replaced, Enum.map(replaced, &Atom.to_string/1))
+
+      module ->
+        %{replaced: [], error: "the lab has put a stand-in into #{inspect(module)}"}
     end
   end
 
@@ -35,7 +38,7 @@ defmodule Netsplit.Edit do
     end
   end
 
-  defp build(file, text) do
+  defp compile_in_memory(file, text) do
     Netsplit.Compiler.load()
     options = [ignore_module_conflict: true, ignore_already_consolidated: true, debug_info: true]
     former = Code.compiler_options(options)
@@ -44,7 +47,7 @@ defmodule Netsplit.Edit do
     said = &for(%{severity: severity, message: text} <- diagnostics, severity == &1, do: text)
 
     case result do
-      {:ok, modules} -> %{modules: Enum.map(modules, &describe/1), warnings: said.(:warning)}
+      {:ok, modules} -> %{modules: Enum.map(modules, &encode_module/1), warnings: said.(:warning)}
       {:error, message} -> %{error: List.first(said.(:error), message)}
     end
   end
@@ -62,7 +65,7 @@ defmodule Netsplit.Edit do
       else: {compile.(), []}
   end
 
-  defp describe({module, beam}) do
+  defp encode_module({module, beam}) do
     paused = Instrument.with_pauses(module, beam)
     %{name: Atom.to_string(module), beam: Base.encode64(beam), paused: Base.encode64(paused)}
   end
@@ -78,7 +81,7 @@ defmodule Netsplit.Edit do
     for name <- names, module = String.to_atom(name) do
       case :code.get_object_code(module) do
         {_, beam, path} ->
-          replace(module, path, beam)
+          replace_module(module, path, beam)
           if pauses?, do: add_pauses(module, path, Path.join(directory, "#{name}.paused"))
 
         :error ->
@@ -92,12 +95,12 @@ defmodule Netsplit.Edit do
 
   defp add_pauses(module, path, file) do
     case File.read(file) do
-      {:ok, paused} -> replace(module, path, paused)
+      {:ok, paused} -> replace_module(module, path, paused)
       {:error, _} -> Instrument.keep_original(module)
     end
   end
 
-  defp replace(module, path, beam) do
+  defp replace_module(module, path, beam) do
     :code.purge(module)
     {:module, ^module} = :code.load_binary(module, path, beam)
   end

@@ -1,5 +1,8 @@
 defmodule Netsplit.Explore do
-  @moduledoc "The requests of `netsplit drill --explore`. `lab/drill/explore.ts` describes them."
+  @moduledoc """
+  Handles the CLI's requests during `netsplit drill --explore`. They are documented in
+  `lab/drill/explore.ts`.
+  """
 
   alias Netsplit.Explore.{Candidates, Rehearsal}
 

@@ -37,14 +37,14 @@ defmodule Netsplit.Fake do
 
     key = {module, name, elem(Function.info(answer, :arity), 1)}
     fake = %{options: options, answer: answer}
-    for node <- [node() | Node.list()], do: put(node, key, fake)
+    for node <- [node() | Node.list()], do: put_stub_on_node(node, key, fake)
     module
   end
 
-  defp put(node, key, fake) when node != node(),
+  defp put_stub_on_node(node, key, fake) when node != node(),
     do: :erpc.call(node, __MODULE__, :put_stub, [key, fake])
 
-  defp put(_node, key, fake), do: put_stub(key, fake)
+  defp put_stub_on_node(_node, key, fake), do: put_stub(key, fake)
 
   @doc false
   @spec put_stub(mfa, map) :: true
@@ -73,7 +73,7 @@ defmodule Netsplit.Fake do
     unless all == wrapped and module.module_info(:md5) == md5 do
       case :code.get_object_code(module) do
         {_, beam, path} -> wrap(module, functions, all, beam, path)
-        :error -> define(module, all)
+        :error -> define_stub_module(module, all)
       end
 
       Pause.put({__MODULE__, module}, {module.module_info(:md5), all})
@@ -89,7 +89,7 @@ defmodule Netsplit.Fake do
     Patch.load(module, all, {__MODULE__, :call}, path)
   end
 
-  defp define(module, functions) do
+  defp define_stub_module(module, functions) do
     bodies =
       for {name, arity} <- functions do
         variables = for index <- 1..arity//1, do: {:var, 1, :"V#{index}"}
@@ -110,17 +110,20 @@ defmodule Netsplit.Fake do
   def call_defined(module, name, arguments) do
     arity = length(arguments)
     missing = fn -> raise UndefinedFunctionError, module: module, function: name, arity: arity end
-    answer({module, name, arity}, arguments, missing)
+    handle_fake_call({module, name, arity}, arguments, missing)
   end
 
   @doc false
   @spec call(atom, list, function) :: term
   def call(name, arguments, original) do
     {:module, module} = Function.info(original, :module)
-    answer({module, name, length(arguments)}, arguments, fn -> apply(original, arguments) end)
+
+    handle_fake_call({module, name, length(arguments)}, arguments, fn ->
+      apply(original, arguments)
+    end)
   end
 
-  defp answer(key, arguments, run) do
+  defp handle_fake_call(key, arguments, run) do
     recorded = if Stubs.recorded?(), do: Pause.get(__MODULE__, %{})[key]
     fake = Pause.get_in_run({__MODULE__, key}, recorded)
 
@@ -128,7 +131,7 @@ defmodule Netsplit.Fake do
       run.()
     else
       try do
-        dispatch_call(Effects.side(), fake, key, arguments, run)
+        dispatch_call(Effects.tracked_side(), fake, key, arguments, run)
       after
         Process.delete(@in_fake_key)
       end
@@ -139,8 +142,11 @@ defmodule Netsplit.Fake do
   defp dispatch_call(nil, _fake, _key, _arguments, run), do: run.()
 
   defp dispatch_call(side, %{options: options} = fake, key, arguments, run) do
-    crossing = Outside.call(Tuple.to_list(key) ++ [arguments], options[:counts])
-    ask = fn -> Effects.replay(outcome(side, fake, crossing, run), side, crossing.meaning) end
+    crossing = Outside.describe_mock_call(Tuple.to_list(key) ++ [arguments], options[:counts])
+
+    ask = fn ->
+      Effects.replay(fake_outcome(side, fake, crossing, run), side, crossing.meaning)
+    end
 
     Effects.track_call(side, crossing, & &1, fn ->
       case Keyword.fetch(options, :repeated) do
@@ -153,7 +159,7 @@ defmodule Netsplit.Fake do
     end)
   end
 
-  defp outcome(_side, %{answer: answer}, %{meaning: meaning} = crossing, run) do
+  defp fake_outcome(_side, %{answer: answer}, %{meaning: meaning} = crossing, run) do
     {module, name, arity} = crossing.key
 
     if answer == Function.capture(module, name, arity),
@@ -162,9 +168,9 @@ defmodule Netsplit.Fake do
         {:returned, Effects.call_stub(meaning.name, fn -> apply(answer, crossing.arguments) end)}
   end
 
-  defp outcome(_side, %{replayed?: false}, _crossing, run), do: {:returned, run.()}
+  defp fake_outcome(_side, %{replayed?: false}, _crossing, run), do: {:returned, run.()}
 
-  defp outcome(side, fake, crossing, run) do
+  defp fake_outcome(side, fake, crossing, run) do
     case {Stubs.next_recorded_result(side, crossing), fake} do
       {nil, %{pure?: true}} -> {:returned, run.()}
       {nil, %{usual: {answer}}} -> {:returned, answer}
@@ -185,7 +191,7 @@ defmodule Netsplit.Fake do
         {:returned, answer}
       else
         _ ->
-          Effects.note_unanswered(meaning.name)
+          Effects.record_missing_stub(meaning.name)
           :erlang.raise(kind, reason, __STACKTRACE__)
       end
   end

@@ -4,7 +4,7 @@ defmodule Netsplit.Fence do
 
   The first boot, until `close/1`, may access this machine, and its accesses are counted as
   `needs`. Afterwards only a boot may repeat them, up to those counts. `Netsplit.Fence.Gates`
-  routes every process's accesses here.
+  intercepts the accesses.
   """
 
   alias Netsplit.Control
@@ -77,7 +77,8 @@ defmodule Netsplit.Fence do
   end
 
   @doc """
-  Whether the fence is not closed yet or the application is starting, so no call can be running.
+  Whether `close/1` has not been called yet, or the application is starting. No workload call runs
+  then.
   """
   @spec starting?() :: boolean
   def starting?, do: get(:needs) == nil or get(:boot_ends) == :infinity
@@ -112,10 +113,10 @@ defmodule Netsplit.Fence do
         :permitted
 
       needs == nil and local? ->
-        report_need(target, count({:used, target}))
+        report_need(target, increment({:used, target}))
         :boot
 
-      needs != nil and booting?() and count({:used, target}) <= Map.get(needs, target, 0) ->
+      needs != nil and booting?() and increment({:used, target}) <= Map.get(needs, target, 0) ->
         :boot
 
       true ->
@@ -142,14 +143,14 @@ defmodule Netsplit.Fence do
     :refused
   end
 
-  @doc "Notes a socket that a boot has connected, or the port of a program that it has started."
+  @doc "Records a socket or program port opened during a boot, for `may_send?/1`."
   @spec track_boot_socket(term, target) :: true
   def track_boot_socket(socket, target), do: put({:socket, socket}, target)
 
   @doc """
-  Whether data may be sent on a socket or port. If the whole workload is generated, one opened
-  during a boot may send only if it did in the first boot. While a call is being tried, it may
-  send only if the idle application does too.
+  Whether data may be sent on a socket or port. Restricts only those opened during a boot, and
+  only if the whole workload is generated. They may send if the idle application did so, or if the
+  first boot did and no explored call is being tried. Otherwise the target must be permitted.
   """
   @spec may_send?(term) :: boolean
   def may_send?(socket) do
@@ -160,7 +161,7 @@ defmodule Netsplit.Fence do
         true
 
       get(:needs) == nil ->
-        count({:used, target}) > 1 or report_need(target, 1) == :ok
+        increment({:used, target}) > 1 or report_need(target, 1) == :ok
 
       get(:trial) == :idle and get(:called?) == nil ->
         put({:busy, target}, true)
@@ -169,7 +170,7 @@ defmodule Netsplit.Fence do
         true
 
       is_map_key(get(:needs), target) and (get(:trial) == nil or booting?()) ->
-        count({:used, target}) > 0
+        increment({:used, target}) > 0
 
       true ->
         permitted?(target) or block(target) != :refused
@@ -185,7 +186,7 @@ defmodule Netsplit.Fence do
   """
   @spec rehearse(:idle | :fenced | :passing) :: true
   def rehearse(trial) do
-    if boot_has_needs?() and not starting?(), do: await_boot()
+    if boot_accessed_outside?() and not starting?(), do: await_boot()
     unless starting?(), do: put(:boot_ends, now())
     if trial != :idle, do: put(:called?, true)
     put(:trial, trial)
@@ -206,8 +207,8 @@ defmodule Netsplit.Fence do
   end
 
   @doc "Whether the first boot accessed anything outside the node."
-  @spec boot_has_needs?() :: boolean
-  def boot_has_needs?, do: get(:needs) not in [nil, %{}]
+  @spec boot_accessed_outside?() :: boolean
+  def boot_accessed_outside?, do: get(:needs) not in [nil, %{}]
 
   @doc "Returns and clears the first target that was blocked since the last call."
   @spec take_met() :: target | nil
@@ -216,7 +217,7 @@ defmodule Netsplit.Fence do
 
   defp installed?, do: :ets.whereis(__MODULE__) != :undefined
   defp now, do: :erlang.monotonic_time(:millisecond)
-  defp count(key), do: :ets.update_counter(__MODULE__, key, 1, {key, 0})
+  defp increment(key), do: :ets.update_counter(__MODULE__, key, 1, {key, 0})
   defp put(key, value), do: :ets.insert(__MODULE__, {key, value})
 
   defp get(key),

@@ -64,9 +64,9 @@ defmodule Netsplit.Files do
   def real(path), do: strip_copy_prefix(path) || path
 
   defp strip_copy_prefix(path),
-    do: Enum.find_value([layout().tree | mirrors()], &strip_directory(path, &1))
+    do: Enum.find_value([layout().tree | mirror_directories()], &strip_directory(path, &1))
 
-  defp mirrors, do: [layout().mirror | List.wrap(layout()[:sibling])]
+  defp mirror_directories, do: [layout().mirror | List.wrap(layout()[:sibling])]
 
   @doc false
   @spec file(atom, list, function) :: term
@@ -89,7 +89,7 @@ defmodule Netsplit.Files do
     # Keep dependency paths in the mirror: an external program cannot trigger copying on demand.
     others = Enum.map_join(lazy, "|", &Regex.escape(&1 <> "/"))
     paths = Regex.compile!("#{Regex.escape(mirror)}(?!#{others})")
-    mirrored = &String.replace(redirect_if_path(&1), mirrors(), mirror)
+    mirrored = &String.replace(redirect_if_path(&1), mirror_directories(), mirror)
     own = &if(is_binary(&1), do: Regex.replace(paths, mirrored.(&1), fn _ -> tree end), else: &1)
     options = Enum.map(options, &with({:cd, directory} <- &1, do: {:cd, own.(directory)}))
     original.(own.(command), Enum.map(arguments, own), options)
@@ -117,7 +117,7 @@ defmodule Netsplit.Files do
     with path when is_binary(path) <- real_path_if_copied(name),
          _ = Copy.fetch(path),
          :absolute <- :filename.pathtype(name) do
-      slash = if text(name) |> String.ends_with?("/"), do: "/", else: ""
+      slash = if path_to_string(name) |> String.ends_with?("/"), do: "/", else: ""
       copy = layout().tree <> path <> slash
       if is_list(name), do: :unicode.characters_to_list(copy), else: copy
     else
@@ -127,8 +127,8 @@ defmodule Netsplit.Files do
 
   # Returns the real path of `name` if this VM should use a copy of it, or else nil.
   defp real_path_if_copied(name) do
-    with text when is_binary(text) and text != "" <- text(name),
-         absolute when is_binary(absolute) <- absolute(text) do
+    with text when is_binary(text) and text != "" <- path_to_string(name),
+         absolute when is_binary(absolute) <- absolute_path(text) do
       copy = strip_copy_prefix(Path.expand(absolute))
       if copy, do: if(not compiled_code?(copy), do: copy), else: resolve_if_guarded(absolute)
     else
@@ -140,35 +140,35 @@ defmodule Netsplit.Files do
   # `$PWD/../shared` does. Otherwise returns nil.
   defp resolve_if_guarded(absolute) do
     if not within?(Path.expand(absolute), layout().real) do
-      path = walk("/", tl(Path.split(absolute)), @max_links)
+      path = walk_to_guarded("/", tl(Path.split(absolute)), @max_links)
       if path && not within?(path, layout().real), do: path
     end
   end
 
-  defp walk(at, names, links) do
+  defp walk_to_guarded(at, names, links) do
     cond do
       within?(at, layout().guarded) -> Path.expand(Path.join([at | names]))
       names == [] or links == 0 -> nil
-      true -> step(Path.expand(Path.join(at, hd(names))), tl(names), links)
+      true -> follow_if_symlink(Path.expand(Path.join(at, hd(names))), tl(names), links)
     end
   end
 
-  defp step(next, names, links) do
+  defp follow_if_symlink(next, names, links) do
     case :prim_file.read_link_all(next) do
       {:ok, link} ->
-        target = Path.absname(text(link), Path.dirname(next))
-        walk("/", tl(Path.split(target)) ++ names, links - 1)
+        target = Path.absname(path_to_string(link), Path.dirname(next))
+        walk_to_guarded("/", tl(Path.split(target)) ++ names, links - 1)
 
       {:error, _} ->
-        walk(next, names, links)
+        walk_to_guarded(next, names, links)
     end
   end
 
-  defp text(name) when is_list(name), do: :unicode.characters_to_binary(name)
-  defp text(name), do: name
+  defp path_to_string(name) when is_list(name), do: :unicode.characters_to_binary(name)
+  defp path_to_string(name), do: name
 
-  defp absolute("/" <> _ = path), do: path
-  defp absolute(path), do: with({:ok, cwd} <- :prim_file.get_cwd(), do: "#{cwd}/#{path}")
+  defp absolute_path("/" <> _ = path), do: path
+  defp absolute_path(path), do: with({:ok, cwd} <- :prim_file.get_cwd(), do: "#{cwd}/#{path}")
 
   # Compiled modules are not copied: all VMs read them from the code path.
   defp compiled_code?(path),

@@ -29,11 +29,11 @@ defmodule Netsplit.Outside do
 
     for {module, functions, hook} <- mailers ++ others,
         Patch.exists?(module),
-        not wrapped?(module, functions, {handler, hook}),
+        not try_wrap(module, functions, {handler, hook}),
         do: module
   end
 
-  defp wrapped?(module, functions, hook) do
+  defp try_wrap(module, functions, hook) do
     Patch.wrap(module, functions, hook) == :ok
   rescue
     _ -> false
@@ -42,12 +42,12 @@ defmodule Netsplit.Outside do
   @spec mail_table() :: String.t()
   def mail_table, do: @mail_table
 
-  @spec table(crossing) :: String.t()
-  def table(%{meaning: %{name: name}}), do: "provider:" <> name
+  @spec effect_table(crossing) :: String.t()
+  def effect_table(%{meaning: %{name: name}}), do: "provider:" <> name
 
-  @doc "A row for each mail among the arguments of a mailer."
-  @spec mails([term]) :: [map]
-  def mails(arguments) do
+  @doc "Returns `%{to: _, subject: _}` for each email in the arguments of a mailer call."
+  @spec mail_rows([term]) :: [map]
+  def mail_rows(arguments) do
     for %{to: to, subject: subject} <- arguments |> Enum.take(2) |> List.flatten() do
       %{to: Enum.map_join(List.wrap(to), ", ", &address/1), subject: inspect(subject)}
     end
@@ -63,15 +63,15 @@ defmodule Netsplit.Outside do
   Describes a mock call, given the arguments of `Mox.__dispatch__/4`. See `Provider.of_call/4` for
   `counts`.
   """
-  @spec call([term], :never | :once | nil) :: crossing
-  def call([mock, name, arity, arguments], counts \\ nil) do
+  @spec describe_mock_call([term], :never | :once | nil) :: crossing
+  def describe_mock_call([mock, name, arity, arguments], counts \\ nil) do
     meaning = Provider.of_call(mock, name, arguments, counts)
     %{key: {mock, name, arity}, arguments: arguments, meaning: meaning}
   end
 
   @doc "Describes an HTTP request, given the arguments of `Req.Test.call/2`."
-  @spec request([term]) :: crossing
-  def request([conn, name]) do
+  @spec describe_request([term]) :: crossing
+  def describe_request([conn, name]) do
     body = if is_struct(conn.body_params), do: %{}, else: conn.body_params
     uri = %{URI.parse("//#{conn.host}") | path: conn.request_path}
     raw = with {_, %{raw_body: raw}} when body == %{} <- conn.adapter, do: raw, else: (_ -> body)
@@ -92,14 +92,14 @@ defmodule Netsplit.Outside do
     headers = List.keydelete(headers, "cache-control", 0)
     json = {"content-type", "application/json; charset=utf-8"}
 
-    case json in headers && decode(body) do
+    case json in headers && decode_json(body) do
       {:ok, data} -> {:ok, %{status: status, headers: headers -- [json], json?: true, body: data}}
       _ -> {:ok, %{status: status, headers: headers, json?: false, body: body}}
     end
   end
 
   # Req needs Jason before 0.8, and Elixir has JSON since 1.18.
-  defp decode(body) do
+  defp decode_json(body) do
     decoder = Enum.find([Jason, JSON], &Code.ensure_loaded?/1)
     decoder && decoder.decode(body)
   end

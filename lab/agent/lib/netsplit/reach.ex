@@ -22,12 +22,17 @@ defmodule Netsplit.Reach do
     own = MapSet.new(Enum.map(modules, & &1.name) ++ removed)
 
     %{
-      modules: Enum.map(modules, &only_own(&1, own)),
+      modules: Enum.map(modules, &keep_project_references(&1, own)),
       files: in_parallel(Enum.uniq(paths ++ tests), &describe_source/1),
       former: former,
       tests: tests,
       configured: modules_in_config(own),
-      starts: for(name <- own_applications(), {module, _} <- [mod(name)], do: inspect(module))
+      starts:
+        for(
+          name <- own_applications(),
+          {module, _} <- [application_callback(name)],
+          do: inspect(module)
+        )
     }
   end
 
@@ -37,7 +42,7 @@ defmodule Netsplit.Reach do
     do: for(%{path: path, text: text} <- files, do: Map.put(Written.read(text), :path, path))
 
   defp own_applications, do: Netsplit.Node.project().applications
-  defp mod(application), do: Application.spec(application, :mod)
+  defp application_callback(application), do: Application.spec(application, :mod)
 
   defp in_parallel(items, fun),
     do: for({:ok, result} <- Task.async_stream(items, fun, timeout: :infinity), do: result)
@@ -46,17 +51,21 @@ defmodule Netsplit.Reach do
     for {_, beam, _} <- [:code.get_object_code(module)] do
       key = {:erlang.md5(beam), Compiled.module_info(:md5)}
       found = Cache.fetch("#{module}.reach", key, fn -> Compiled.read(beam) end)
-      resources = Enum.map(found.resources, &resource(&1, module))
+      resources = Enum.map(found.resources, &external_resource_path(&1, module))
       routes = routes(found.kind, module)
 
-      Map.merge(found, %{path: Modules.relative(found.path), resources: resources, routes: routes})
+      Map.merge(found, %{
+        path: Modules.relative_path(found.path),
+        resources: resources,
+        routes: routes
+      })
     end
   end
 
   # A relative path starts at the directory of the module's application.
-  defp resource(path, module) do
+  defp external_resource_path(path, module) do
     directory = Mix.Project.deps_paths()[Application.get_application(module)]
-    Modules.relative(Path.expand(path, directory || File.cwd!()))
+    Modules.relative_path(Path.expand(path, directory || File.cwd!()))
   end
 
   defp describe_source(path) do
@@ -66,7 +75,7 @@ defmodule Netsplit.Reach do
     Map.put(Cache.fetch(name, key, fn -> Written.read(text) end), :path, path)
   end
 
-  defp only_own(module, own) do
+  defp keep_project_references(module, own) do
     functions =
       for function <- module.functions do
         calls = for [name, _] = call <- function.calls, name in own, do: call
@@ -91,7 +100,9 @@ defmodule Netsplit.Reach do
         with live when is_tuple(live) <- route[:metadata][:phoenix_live_view], do: elem(live, 0)
 
       # A library's plug gets the application's module as an option.
-      modules = for atom <- atoms([plug, view, route[:plug_opts]]), atom != nil, do: inspect(atom)
+      modules =
+        for atom <- atoms_in_term([plug, view, route[:plug_opts]]), atom != nil, do: inspect(atom)
+
       path = if route[:verb] == :*, do: path <> "/*rest", else: path
       %{path: path, modules: modules, takesForms: view == nil}
     end
@@ -105,18 +116,18 @@ defmodule Netsplit.Reach do
   defp modules_in_config(own) do
     for {application, _, _} <- Application.loaded_applications(),
         {key, value} <- Application.get_all_env(application),
-        modules = for(atom <- atoms(value), inspect(atom) in own, do: inspect(atom)),
+        modules = for(atom <- atoms_in_term(value), inspect(atom) in own, do: inspect(atom)),
         modules != [] do
       %{isOwn: application in own_applications(), key: inspect(key), modules: modules}
     end
   end
 
-  defp atoms(atom) when is_atom(atom), do: [atom]
-  defp atoms([head | tail]), do: atoms(head) ++ atoms(tail)
-  defp atoms(tuple) when is_tuple(tuple), do: atoms(Tuple.to_list(tuple))
-  defp atoms(%{} = map), do: atoms(Map.to_list(map))
-  defp atoms(fun) when is_function(fun), do: [Function.info(fun)[:module]]
-  defp atoms(_other), do: []
+  defp atoms_in_term(atom) when is_atom(atom), do: [atom]
+  defp atoms_in_term([head | tail]), do: atoms_in_term(head) ++ atoms_in_term(tail)
+  defp atoms_in_term(tuple) when is_tuple(tuple), do: atoms_in_term(Tuple.to_list(tuple))
+  defp atoms_in_term(%{} = map), do: atoms_in_term(Map.to_list(map))
+  defp atoms_in_term(fun) when is_function(fun), do: [Function.info(fun)[:module]]
+  defp atoms_in_term(_other), do: []
 
   # The files that `mix test` runs, and the other scripts beside them, which tests may load.
   defp test_files do
@@ -141,15 +152,21 @@ defmodule Netsplit.Reach do
 
     tests =
       case config[:test_load_filters] do
-        nil -> find.(config[:test_pattern] || "*_test.exs")
-        filters -> Enum.filter(find.(config[:test_pattern] || "*.{ex,exs}"), &loads?(filters, &1))
+        nil ->
+          find.(config[:test_pattern] || "*_test.exs")
+
+        filters ->
+          Enum.filter(
+            find.(config[:test_pattern] || "*.{ex,exs}"),
+            &matches_load_filter?(filters, &1)
+          )
       end
 
-    relative = &Enum.map(&1, fn path -> Modules.relative(Path.expand(path)) end)
+    relative = &Enum.map(&1, fn path -> Modules.relative_path(Path.expand(path)) end)
     {relative.(tests), relative.(find.("*.{ex,exs}") -- tests)}
   end
 
-  defp loads?(filters, file) do
+  defp matches_load_filter?(filters, file) do
     Enum.any?(filters, fn
       filter when is_function(filter) -> filter.(file)
       filter when is_binary(filter) -> filter == file

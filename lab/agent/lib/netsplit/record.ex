@@ -24,10 +24,10 @@ defmodule Netsplit.Record do
     # Disable SSA optimisation: a test runs once, so it costs more time than it saves.
     System.put_env("ERL_COMPILER_OPTIONS", System.get_env("ERL_COMPILER_OPTIONS", "no_ssa_opt"))
     Application.load(:ex_unit)
-    ExUnit.after_suite(&Log.event("suite", &1))
+    ExUnit.after_suite(&Log.log_event("suite", &1))
 
     repos = for %{repos: names} <- scratches, name <- names, do: Module.concat([name])
-    {others, vendored} = modules(repos)
+    {others, vendored} = own_and_vendored_modules(repos)
 
     reaching =
       Modules.transitive_callers(others ++ vendored, @database_clients ++ repos) -- vendored
@@ -63,9 +63,9 @@ defmodule Netsplit.Record do
     unwrapped ++ unfollowed
   end
 
-  defp modules(repos),
+  defp own_and_vendored_modules(repos),
     do:
-      Modules.own()
+      Modules.app_modules()
       |> Enum.reject(&(&1.module in repos))
       |> Enum.split_with(&(not Modules.vendored?(&1)))
 
@@ -90,16 +90,16 @@ defmodule Netsplit.Record do
         }
   def finish(_) do
     {repos, own} = :persistent_term.get(__MODULE__)
-    matter = Enum.filter(own, &(Modules.writes?(&1, repos) or Log.called?(&1.module)))
+    matter = Enum.filter(own, &(Modules.module_writes?(&1, repos) or Log.called?(&1.module)))
     writes = Writes.all()
 
     tables =
       for %{module: module, exports: exports} <- own,
           {:__schema__, 1} in exports and Enum.any?(writes, &(&1.reason == :library)),
-          table <- source(module),
+          table <- schema_tables(module),
           do: table
 
-    functions = functions(matter, repos) ++ actions(own)
+    functions = describe_functions(matter, repos) ++ ash_actions(own)
 
     %{
       functions: functions,
@@ -110,7 +110,7 @@ defmodule Netsplit.Record do
     }
   end
 
-  defp source(schema) do
+  defp schema_tables(schema) do
     List.wrap(schema.__schema__(:source))
   rescue
     # The module exports `__schema__/1`, but is not an Ecto schema.
@@ -124,15 +124,16 @@ defmodule Netsplit.Record do
   @spec code(map) :: %{modules: [String.t()], functions: [map]}
   def code(_) do
     repos = Netsplit.Database.Guard.repos()
-    {own, _vendored} = modules(repos)
-    writing = Enum.filter(own, &Modules.writes?(&1, repos))
-    functions = functions(writing, repos) ++ actions(own)
+    {own, _vendored} = own_and_vendored_modules(repos)
+    writing = Enum.filter(own, &Modules.module_writes?(&1, repos))
+    functions = describe_functions(writing, repos) ++ ash_actions(own)
     %{modules: Enum.map(own, &inspect(&1.module)), functions: functions}
   end
 
-  defp actions(modules), do: Enum.flat_map(modules, &Netsplit.Actions.Places.actions/1)
+  defp ash_actions(modules),
+    do: Enum.flat_map(modules, &Netsplit.Actions.Places.non_read_actions/1)
 
-  defp functions(modules, repos) do
+  defp describe_functions(modules, repos) do
     modules
     |> Task.async_stream(&Modules.functions(&1, repos), timeout: :infinity)
     |> Enum.flat_map(fn {:ok, functions} -> functions end)

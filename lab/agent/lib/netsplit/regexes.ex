@@ -1,5 +1,8 @@
 defmodule Netsplit.Regexes do
-  @moduledoc "Since OTP 28 a compiled regex is a reference, which works only in the VM that made it."
+  @moduledoc """
+  Makes regexes usable across nodes. Since OTP 28 a compiled regex is a reference, which works
+  only in the VM that made it.
+  """
 
   @doc "Recompiles the regexes in a term that came from another VM."
   @spec localize(value) :: value when value: term

@@ -56,19 +56,19 @@ defmodule Netsplit.Replay do
     function = {module, name, length(arguments)}
 
     Enum.with_index(arguments, fn argument, index ->
-      Netsplit.Race.Uses.loading(function, index, fn -> map_structs(argument, &load/1) end)
+      Netsplit.Race.Uses.loading(function, index, fn -> map_structs(argument, &load_row/1) end)
     end)
   catch
     {__MODULE__, :not_found} -> {:error, :not_found}
   else
-    [%Built{module: Ash} = action] -> build(action)
-    loaded -> apply(module, name, Enum.map(loaded, &build/1))
+    [%Built{module: Ash} = action] -> evaluate_built(action)
+    loaded -> apply(module, name, Enum.map(loaded, &evaluate_built/1))
   end
 
-  defp build(%Built{module: module, function: name, arguments: [first | rest]}),
-    do: apply(module, name, [build(first) | rest])
+  defp evaluate_built(%Built{module: module, function: name, arguments: [first | rest]}),
+    do: apply(module, name, [evaluate_built(first) | rest])
 
-  defp build(argument), do: argument
+  defp evaluate_built(argument), do: argument
 
   # Loads the uninstrumented module of each closure, since a closure runs only with the code that
   # created it. `Function.info/2` gives the name `[]` while that version is not loaded.
@@ -79,7 +79,7 @@ defmodule Netsplit.Replay do
     end
   end
 
-  defp load(%Row{} = row) do
+  defp load_row(%Row{} = row) do
     stored =
       if row.ash,
         do: Netsplit.Actions.Records.get(row.schema, row.key, row.ash),
@@ -88,7 +88,7 @@ defmodule Netsplit.Replay do
     Map.merge(stored || throw({__MODULE__, :not_found}), Map.new(row.kept))
   end
 
-  defp load(struct), do: struct
+  defp load_row(struct), do: struct
 
   @doc "Maps the outermost Ecto structs and rows in a term, such as the user in a scope."
   @spec map_structs(term, (struct -> term)) :: term

@@ -1,21 +1,24 @@
 defmodule Netsplit.Request do
-  @moduledoc "Sends a request to a plug in the calling process, as a controller test does. Saved races call it."
+  @moduledoc """
+  Sends a request to a plug in the calling process, as a controller test does. Generated race
+  files use this module to replay requests.
+  """
 
   @compile {:no_warn_undefined, [Plug.Conn, Plug.Conn.Status, Plug.Test]}
 
   @type answer :: {:ok | :error, atom | integer} | {:ok | :error, atom | integer, String.t()}
 
-  @fields [:remote_ip, :secret_key_base]
-  @options [:params, :body, :headers, :session, :assigns, :private | @fields]
-  @test_body "--plug_conn_test--"
-  @test_type {"content-type", "multipart/mixed; boundary=plug_conn_test"}
+  @conn_field_options [:remote_ip, :secret_key_base]
+  @options [:params, :body, :headers, :session, :assigns, :private | @conn_field_options]
+  @plug_test_body "--plug_conn_test--"
+  @plug_test_content_type_header {"content-type", "multipart/mixed; boundary=plug_conn_test"}
   # These `conn.private` keys are not recorded, because `run/4` and the plugs set them.
   @unrecorded_private_keys ~w(plug_session plug_session_fetch plug_session_info plug_skip_csrf_protection
               phoenix_recycled before_send)a
 
   @doc """
   `plug` is a module such as the endpoint, or `{module, function, second_argument}`. The options are
-  `#{inspect(@options)}`. Returns what `answer/1` makes of the response.
+  `#{inspect(@options)}`. Returns the result of `summarize_response/1`.
   """
   @spec run(module | {module, atom, term}, atom, String.t(), keyword) :: answer | term
   def run(plug, method, url, options \\ [])
@@ -27,27 +30,33 @@ defmodule Netsplit.Request do
     options = Keyword.validate!(options, @options)
     conn = Plug.Test.conn(method, url, options[:body] || options[:params])
     conn = Plug.Conn.put_private(conn, :plug_skip_csrf_protection, true)
-    answer(apply(module, function, [Enum.reduce(options, conn, &put/2), argument]))
+
+    summarize_response(
+      apply(module, function, [Enum.reduce(options, conn, &apply_option/2), argument])
+    )
   catch
     :error, %{__struct__: Plug.Conn.WrapperError} = error ->
       :erlang.raise(error.kind, error.reason, error.stack)
   end
 
-  defp put({:headers, headers}, conn) do
+  defp apply_option({:headers, headers}, conn) do
     defaults = Enum.reject(conn.req_headers, &List.keymember?(headers, elem(&1, 0), 0))
     %{conn | req_headers: headers ++ defaults}
   end
 
-  defp put({:session, session}, conn), do: Plug.Test.init_test_session(conn, session)
-  defp put({key, value}, conn) when key in @fields, do: %{conn | key => value}
-  defp put({key, _}, conn) when key in [:params, :body], do: conn
-  defp put({key, values}, conn), do: Map.update!(conn, key, &Enum.into(values, &1))
+  defp apply_option({:session, session}, conn), do: Plug.Test.init_test_session(conn, session)
+
+  defp apply_option({key, value}, conn) when key in @conn_field_options,
+    do: %{conn | key => value}
+
+  defp apply_option({key, _}, conn) when key in [:params, :body], do: conn
+  defp apply_option({key, values}, conn), do: Map.update!(conn, key, &Enum.into(values, &1))
 
   @doc "The arguments with which `run/4` repeats a call of `plug` with this test connection."
-  @spec arguments({module, atom, term}, map) :: list
-  def arguments({module, function, argument} = plug, %{adapter: {_, adapter}} = conn) do
-    body = if adapter.req_body not in ["", @test_body], do: adapter.req_body
-    posted? = adapter.req_body == @test_body and conn.params == adapter.params
+  @spec replay_arguments({module, atom, term}, map) :: list
+  def replay_arguments({module, function, argument} = plug, %{adapter: {_, adapter}} = conn) do
+    body = if adapter.req_body not in ["", @plug_test_body], do: adapter.req_body
+    posted? = adapter.req_body == @plug_test_body and conn.params == adapter.params
 
     params =
       if posted? and not is_struct(conn.body_params), do: conn.body_params, else: conn.params
@@ -57,7 +66,7 @@ defmodule Netsplit.Request do
     options = [
       params: if(body == nil and not is_struct(params), do: params),
       body: body,
-      headers: present.(conn.req_headers -- [@test_type]),
+      headers: present.(conn.req_headers -- [@plug_test_content_type_header]),
       session: conn.private[:plug_session],
       assigns: present.(conn.assigns),
       private: present.(Map.drop(conn.private, @unrecorded_private_keys)),
@@ -82,22 +91,25 @@ defmodule Netsplit.Request do
   Reduces a response to success or failure, status and redirect path, such as `{:ok, :created}` or
   `{:error, :found, "/tickets/new"}`. The body is omitted because it contains tokens and times.
   """
-  @spec answer(term) :: answer | term
-  def answer(%{__struct__: Plug.Conn, status: status} = conn) do
+  @spec summarize_response(term) :: answer | term
+  def summarize_response(%{__struct__: Plug.Conn, status: status} = conn) do
     tag = if error_response?(conn), do: :error, else: :ok
 
     case Plug.Conn.get_resp_header(conn, "location") do
-      [location] when status in 300..399 -> {tag, reason(status), URI.parse(location).path || "/"}
-      _ -> {tag, reason(status)}
+      [location] when status in 300..399 ->
+        {tag, status_atom(status), URI.parse(location).path || "/"}
+
+      _ ->
+        {tag, status_atom(status)}
     end
   end
 
   # An action that is called directly may leave its result to a fallback controller.
-  def answer(other), do: other
+  def summarize_response(other), do: other
 
-  defp reason(nil), do: :unsent
+  defp status_atom(nil), do: :unsent
 
-  defp reason(status) do
+  defp status_atom(status) do
     Plug.Conn.Status.reason_atom(status)
   rescue
     ArgumentError -> status

@@ -16,8 +16,8 @@ defmodule Netsplit.Rewrite do
   end
 
   @doc """
-  Whether the module captures a function of a `[module]`, or a `[module, function]`. A capture such
-  as `&:ets.insert/2` is a literal, not an import.
+  Whether the BEAM file captures one of `targets`, each `[module]` or `[module, function]`. A
+  capture such as `&:ets.insert/2` is a literal, so the import table does not show it.
   """
   @spec captures?(binary, [[atom]]) :: boolean
   def captures?(beam, targets) do
@@ -49,7 +49,7 @@ defmodule Netsplit.Rewrite do
       rewritten =
         Enum.map(forms, fn form ->
           with {:function, _, name, arity, _} <- form,
-               do: walk(form, &replace.({name, arity}, &1, &2))
+               do: replace_in_form(form, &replace.({name, arity}, &1, &2))
         end)
 
       cond do
@@ -131,8 +131,11 @@ defmodule Netsplit.Rewrite do
     end
   end
 
-  defp walk({:call, at, {:remote, _, {:atom, _, m}, {:atom, _, f}} = callee, arguments}, replace) do
-    arguments = walk(arguments, replace)
+  defp replace_in_form(
+         {:call, at, {:remote, _, {:atom, _, m}, {:atom, _, f}} = callee, arguments},
+         replace
+       ) do
+    arguments = replace_in_form(arguments, replace)
 
     case replace.(m, f) do
       nil -> {:call, at, callee, arguments}
@@ -140,10 +143,10 @@ defmodule Netsplit.Rewrite do
     end
   end
 
-  defp walk({:op, at, :!, to, message}, replace),
-    do: walk(remote_call(:erlang, :send, [to, message], at), replace)
+  defp replace_in_form({:op, at, :!, to, message}, replace),
+    do: replace_in_form(remote_call(:erlang, :send, [to, message], at), replace)
 
-  defp walk(
+  defp replace_in_form(
          {:fun, at, {:function, {:atom, _, m}, {:atom, _, f}, {:integer, _, n}}} = fun,
          replace
        ) do
@@ -157,9 +160,11 @@ defmodule Netsplit.Rewrite do
     end
   end
 
-  defp walk(form, replace) when is_tuple(form),
-    do: form |> Tuple.to_list() |> walk(replace) |> List.to_tuple()
+  defp replace_in_form(form, replace) when is_tuple(form),
+    do: form |> Tuple.to_list() |> replace_in_form(replace) |> List.to_tuple()
 
-  defp walk(forms, replace) when is_list(forms), do: Enum.map(forms, &walk(&1, replace))
-  defp walk(leaf, _replace), do: leaf
+  defp replace_in_form(forms, replace) when is_list(forms),
+    do: Enum.map(forms, &replace_in_form(&1, replace))
+
+  defp replace_in_form(leaf, _replace), do: leaf
 end

@@ -1,7 +1,7 @@
 defmodule Netsplit.Source do
   @moduledoc "Parses and compiles the Elixir that the user writes in flags, race files and drill files."
 
-  @prelude [:alias, :import, :require, :use, :def, :defp, :@]
+  @prelude_form_names [:alias, :import, :require, :use, :def, :defp, :@]
 
   @doc """
   Parses a file without running it. Returns its prelude (aliases, imports, helpers), and as
@@ -11,10 +11,10 @@ defmodule Netsplit.Source do
   @spec parse_file(String.t(), pos_integer, (Macro.t(), pos_integer -> map)) :: map
   def parse_file(text, latest, read) do
     {versions, forms} = Enum.split_with(forms(quoted!(text)), &match?({:version, _, [_]}, &1))
-    version = Enum.reduce(versions, nil, &version(&1, &2, latest)) || 1
+    version = Enum.reduce(versions, nil, &validate_version(&1, &2, latest)) || 1
 
     {prelude, rest} =
-      Enum.split_with(forms, &match?({name, _, [_ | _]} when name in @prelude, &1))
+      Enum.split_with(forms, &match?({name, _, [_ | _]} when name in @prelude_form_names, &1))
 
     %{
       prelude: source({:__block__, [], prelude}, line(List.first(prelude))),
@@ -24,7 +24,7 @@ defmodule Netsplit.Source do
     {:invalid, line, message} -> %{error: message, line: line}
   end
 
-  defp version({:version, _, [given]} = form, earlier, latest) do
+  defp validate_version({:version, _, [given]} = form, earlier, latest) do
     version = Enum.find(1..latest, &(&1 == given))
     known = if latest > 2, do: "1 to #{latest}", else: Enum.join(1..latest, " or ")
 
@@ -40,7 +40,7 @@ defmodule Netsplit.Source do
     end
   end
 
-  @doc "Returns why `text` is not Elixir, or nil."
+  @doc "Returns the syntax error in `text`, or nil if it parses."
   @spec syntax_error(%{text: String.t()}) :: String.t() | nil
   def syntax_error(%{text: text}) do
     quoted!(text)
@@ -49,7 +49,10 @@ defmodule Netsplit.Source do
     {:invalid, _line, message} -> message
   end
 
-  @doc "Returns `text` as `mix format` leaves it in the project, or unchanged if that fails."
+  @doc """
+  Formats `text` with the project's `:line_length` and `:locals_without_parens`. Returns it
+  unchanged on failure.
+  """
   @spec format(%{text: String.t()}) :: String.t()
   def format(%{text: text}) do
     file = Path.join(Netsplit.Node.project().root, ".formatter.exs")

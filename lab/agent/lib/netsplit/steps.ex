@@ -14,7 +14,7 @@ defmodule Netsplit.Steps do
     Netsplit.Record.Log.start(directory)
     prepare_node()
     Suite.install()
-    tap(Program.install(), fn _ -> Restart.mark() end)
+    tap(Program.install(), fn _ -> Restart.save_baseline() end)
   end
 
   defp prepare_node do
@@ -30,7 +30,7 @@ defmodule Netsplit.Steps do
     prepare_node()
     State.put(:home, String.to_atom(home))
     State.put(:other, String.to_atom(home))
-    Restart.mark()
+    Restart.save_baseline()
     nil
   end
 
@@ -46,7 +46,7 @@ defmodule Netsplit.Steps do
   def adopt(%{name: name}) do
     State.put(:other, String.to_atom(name))
     program = Program.export()
-    State.on_other(fn -> Program.adopt(program) end)
+    State.on_other(fn -> Program.load_exported(program) end)
     nil
   end
 
@@ -56,11 +56,11 @@ defmodule Netsplit.Steps do
     Restart.restart_clean()
     # A broadcast is lost for good if the nodes have not yet found each other's subscribers.
     Process.sleep(div(placement.pauseMs, 4))
-    masters = Restart.masters()
+    masters = Restart.application_masters()
     State.on_both(fn -> State.put(:shared, placement.shared) end)
     run = Suite.rerun(id, placement)
     State.on_both(fn -> State.put(:shared, []) end)
-    now = Restart.masters()
+    now = Restart.application_masters()
 
     if :undefined in now or (now != masters and placement[:restartAt] == nil),
       do: %{run | spoiled: "the application stopped during the test"},

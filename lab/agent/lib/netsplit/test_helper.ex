@@ -1,7 +1,7 @@
 defmodule Netsplit.TestHelper do
   @moduledoc """
-  A library has no supervision tree: its `test/test_helper.exs` starts the Repo. On a node of such a
-  project, this runs that file as part of starting the application.
+  Runs `test/test_helper.exs` when a node starts a library project. Such a project has no
+  supervision tree, and relies on that file to start its Repo.
   """
 
   alias Ecto.Adapters.SQL.Sandbox

@@ -5,12 +5,12 @@ defmodule Netsplit.TestResults do
   @doc "Returns a test's id. With `parameterize:`, each parameter set has its own id."
   @spec id(map) :: String.t()
   def id(%{parameters: parameters} = test) when map_size(parameters) > 0,
-    do: "#{inspect(test.module)} #{test.name} ##{position(test.module, parameters)}"
+    do: "#{inspect(test.module)} #{test.name} ##{parameter_set_index(test.module, parameters)}"
 
   def id(test), do: "#{inspect(test.module)} #{test.name}"
 
   # Uses the index, because inspected parameters may differ between VMs or be ambiguous.
-  defp position(module, parameters),
+  defp parameter_set_index(module, parameters),
     do: Enum.find_index(module.__ex_unit__(:config).parameterize, &(&1 === parameters))
 
   @impl true
@@ -23,7 +23,7 @@ defmodule Netsplit.TestResults do
     if state == nil or elem(state, 0) in [:failed, :invalid] do
       Netsplit.Control.emit(:test_finished, %{
         id: id(test),
-        path: Netsplit.Record.Modules.relative(tags.file),
+        path: Netsplit.Record.Modules.relative_path(tags.file),
         line: tags.line,
         passed: state == nil
       })

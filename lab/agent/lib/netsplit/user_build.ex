@@ -32,8 +32,8 @@ defmodule Netsplit.UserBuild do
   # bytes).
   defp adoptable?(theirs) do
     %{mirror: mirror, roots: roots} = Files.layout()
-    manifests = list(Path.join(theirs, ".mix"))
-    others = list(theirs) -- ~w(.mix ebin consolidated)
+    manifests = list_directory(Path.join(theirs, ".mix"))
+    others = list_directory(theirs) -- ~w(.mix ebin consolidated)
 
     "compile.elixir" in manifests and not Enum.any?(manifests, &(&1 =~ ~r/checkpoint|\.cp$/)) and
       Enum.all?(others, &match?({:ok, _}, :prim_file.read_link(Path.join(theirs, &1)))) and
@@ -178,7 +178,7 @@ defmodule Netsplit.UserBuild do
     File.Stat.from_record(info).mtime
   end
 
-  defp list(directory) do
+  defp list_directory(directory) do
     case :prim_file.list_dir(directory) do
       {:ok, names} -> Enum.map(names, &to_string/1)
       {:error, _} -> []

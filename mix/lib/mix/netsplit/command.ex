@@ -3,17 +3,17 @@ defmodule Mix.Netsplit.Command do
   # Runs the command line on the VM's own standard streams, so that it sees the user's terminal.
   alias Mix.Netsplit.{Guard, Input, Signals}
 
-  @set_by_erl [~c"BINDIR", ~c"EMU", ~c"PROGNAME", ~c"ROOTDIR"]
+  @env_vars_set_by_erl [~c"BINDIR", ~c"EMU", ~c"PROGNAME", ~c"ROOTDIR"]
   @resize_interval 500
 
   # Makes the CLI prefix the commands it suggests with `mix`.
-  @under_mix {~c"NETSPLIT_UNDER_MIX", ~c"1"}
+  @under_mix_env_var {~c"NETSPLIT_UNDER_MIX", ~c"1"}
 
   @doc "Returns the exit status."
   @spec run(Path.t(), [String.t()]) :: non_neg_integer()
   def run(node, args) do
     Signals.trap(fn ->
-      guard = Guard.open(priv("guard.sh"))
+      guard = Guard.open(priv_path("guard.sh"))
 
       port =
         Port.open({:spawn_executable, "/bin/sh"}, [
@@ -23,11 +23,14 @@ defmodule Mix.Netsplit.Command do
           packet: 4,
           busy_limits_port: :disabled,
           args: [
-            priv("run.sh"),
+            priv_path("run.sh"),
             raw_bytes(node),
-            priv("dist/cli.js") | Enum.map(args, &raw_bytes/1)
+            priv_path("dist/cli.js") | Enum.map(args, &raw_bytes/1)
           ],
-          env: [@under_mix, Input.relay_env_var() | Enum.map(@set_by_erl, &{&1, false})]
+          env: [
+            @under_mix_env_var,
+            Input.relay_env_var() | Enum.map(@env_vars_set_by_erl, &{&1, false})
+          ]
         ])
 
       with {:os_pid, pid} <- Port.info(port, :os_pid),
@@ -78,7 +81,7 @@ defmodule Mix.Netsplit.Command do
 
   # Locates `priv` from this module's file, since an archive and a dependency may share the app
   # name.
-  defp priv(file) do
+  defp priv_path(file) do
     root = __MODULE__ |> :code.which() |> :filename.dirname() |> :filename.dirname()
     Path.join([raw_bytes(to_string(root)), "priv", file])
   end

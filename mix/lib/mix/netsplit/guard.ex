@@ -1,6 +1,7 @@
 defmodule Mix.Netsplit.Guard do
   @moduledoc false
-  # Talks to priv/guard.sh, which sets the terminal's keys, sends signals, and outlives the VM.
+  # Controls priv/guard.sh, which remaps the terminal's signal keys, sends signals, and outlives
+  # the VM.
 
   @spec open(Path.t()) :: port()
   def open(script) do

@@ -11,13 +11,14 @@ defmodule Mix.Netsplit.Input do
 
   @doc "Returns the environment variable that tells the CLI whether its input is relayed."
   @spec relay_env_var() :: {charlist(), charlist() | false}
-  def relay_env_var, do: {~c"NETSPLIT_RELAYED_INPUT", otp() < 28 and vm_reads_stdin?() and ~c"1"}
+  def relay_env_var,
+    do: {~c"NETSPLIT_RELAYED_INPUT", otp_release() < 28 and vm_reads_stdin?() and ~c"1"}
 
   @doc "Requests input, which the caller receives as `{#{inspect(__MODULE__)}, bytes}`."
   @spec request(t()) :: t()
   def request(:unused) do
     owner = self()
-    relay = if otp() < 26, do: Otp25, else: Otp26
+    relay = if otp_release() < 26, do: Otp25, else: Otp26
     request(Task.async(relay, :run, [&send(owner, {__MODULE__, &1})]))
   end
 
@@ -40,7 +41,7 @@ defmodule Mix.Netsplit.Input do
     end
   end
 
-  defp otp, do: String.to_integer(System.otp_release())
+  defp otp_release, do: String.to_integer(System.otp_release())
 
   # Whether the VM reads standard input. The last of `-noshell` and `-noinput` wins.
   defp vm_reads_stdin? do

@@ -1,7 +1,7 @@
 defmodule Mix.Netsplit.Signals do
   @moduledoc false
-  # Replaces OTP's signal handler. `System.trap_signal/2` would keep it, and it stops the VM
-  # before the lab has cleaned up.
+  # Replaces OTP's signal handler, which would stop the VM before the lab has cleaned up.
+  # `System.trap_signal/2` would leave that handler installed.
   @behaviour :gen_event
 
   @server :erl_signal_server

@@ -49,15 +49,15 @@ defmodule Mix.Tasks.Netsplit do
          {output, 0} <- System.cmd("node", ["--version"]),
          {:ok, version} <- output |> String.trim() |> String.trim_leading("v") |> Version.parse() do
       if Version.compare(version, "20.10.0") == :lt,
-        do: needs_node("#{node} is #{version}"),
+        do: nodejs_required_error("#{node} is #{version}"),
         else: {:ok, node}
     else
-      nil -> needs_node("there is no `node` on the PATH")
-      _ -> needs_node("`node --version` does not print a version")
+      nil -> nodejs_required_error("there is no `node` on the PATH")
+      _ -> nodejs_required_error("`node --version` does not print a version")
     end
   end
 
-  defp needs_node(reason) do
+  defp nodejs_required_error(reason) do
     {:error, "install Node.js 20.10 or later (https://nodejs.org): #{reason}."}
   end
 end

@@ -16,56 +16,56 @@ defmodule Netsplit.Actions.Places do
   @spec around(Actions.role(), Actions.call(), function) :: term
   def around(role, {_, _, args} = call, body) do
     with true <- role in [:runs, :builds] and Pause.side() != nil,
-         {_, _} = action <- Actions.of(call),
-         %{} = frame <- frame(action) do
+         {_, _} = action <- Actions.for_call(call),
+         %{} = frame <- action_frame(action) do
       Pause.in_frame(frame, fn -> apply(body, args) end)
     else
       _ -> apply(body, args)
     end
   end
 
-  defp frame({resource, name} = action) do
+  defp action_frame({resource, name} = action) do
     with {_, true} <- Pause.get({:source, resource}),
          nil <- Pause.get({__MODULE__, action}) do
-      place = place(resource, Ash.Resource.Info.action(resource, name))
+      place = action_location(resource, Ash.Resource.Info.action(resource, name))
       frame = Map.merge(place, %{function: Actions.name(action), own: true})
       tap(frame, &Pause.put({__MODULE__, action}, &1))
     end
   end
 
   @doc """
-  Lists, in order, the code that may read an action's record, each with its stack frames: the MFA
-  of a change or validation, or the field of a built-in validation. The last entry is the action
-  itself.
+  Lists, in order, the code that may read an action's record, as `{reader, stack_frames}`. A
+  reader is the MFA of a change or validation, the field that a built-in validation checks, or, in
+  the last entry, nil for the action itself.
   """
-  @spec readers(Actions.t()) :: [{mfa | atom, [map]}]
-  def readers({resource, name} = action) do
-    with %{} = frame <- frame(action) do
+  @spec record_readers(Actions.t()) :: [{mfa | atom, [map]}]
+  def record_readers({resource, name} = action) do
+    with %{} = frame <- action_frame(action) do
       frame = with_relative_path(frame)
       entity = Ash.Resource.Info.action(resource, name)
       shared = Ash.Resource.Info.changes(resource) ++ Ash.Resource.Info.validations(resource)
       steps = Map.get(entity, :changes, []) ++ Enum.filter(shared, &(entity.type in &1.on))
-      Enum.flat_map(steps, &readers(&1, frame)) ++ [{nil, [frame]}]
+      Enum.flat_map(steps, &record_readers(&1, frame)) ++ [{nil, [frame]}]
     else
       _ -> []
     end
   end
 
-  defp readers(%{change: {module, options}}, frame),
-    do: for(mfa <- [{module, :change, 3} | callbacks(options)], do: {mfa, [frame]})
+  defp record_readers(%{change: {module, options}}, frame),
+    do: for(mfa <- [{module, :change, 3} | callback_mfas(options)], do: {mfa, [frame]})
 
-  defp readers(%{validation: {module, options}} = validation, frame) do
-    own = with_relative_path(Map.merge(frame, place_from_annotation(validation) || %{}))
+  defp record_readers(%{validation: {module, options}} = validation, frame) do
+    own = with_relative_path(Map.merge(frame, location_from_annotation(validation) || %{}))
     fields = for {key, value} <- options, key in [:attribute, :attributes], do: value
 
-    for(mfa <- [{module, :validate, 3} | callbacks(options)], do: {mfa, [frame]}) ++
+    for(mfa <- [{module, :validate, 3} | callback_mfas(options)], do: {mfa, [frame]}) ++
       for field <- List.flatten(fields), is_atom(field), do: {field, [own, frame]}
   end
 
-  defp readers(_other, _frame), do: []
+  defp record_readers(_other, _frame), do: []
 
   # Spark turns an anonymous function of the DSL into a function of the resource.
-  defp callbacks(options) do
+  defp callback_mfas(options) do
     for {_, fun} when is_function(fun) <- options,
         info = Function.info(fun),
         do: {info[:module], info[:name], info[:arity]}
@@ -77,41 +77,41 @@ defmodule Netsplit.Actions.Places do
   @doc """
   Lists a module's non-read actions, in the format of `Netsplit.Record.Modules.functions/2`.
   """
-  @spec actions(Modules.t()) :: [map]
-  def actions(%{module: module, path: source, imports: imports}) do
+  @spec non_read_actions(Modules.t()) :: [map]
+  def non_read_actions(%{module: module, path: source, imports: imports}) do
     # Check the imports first, because `Actions.resource?/1` loads the module.
     uses_ash? =
       Enum.any?(imports, &String.starts_with?(Atom.to_string(elem(&1, 0)), "Elixir.Ash."))
 
     for true <- [uses_ash? and in_project?(source) and Actions.resource?(module)],
         %{type: type} = action when type != :read <- Ash.Resource.Info.actions(module) do
-      %{path: path, line: line} = place(module, action)
+      %{path: path, line: line} = action_location(module, action)
 
       %{
         name: Actions.name({module, action.name}),
         arity: nil,
-        path: Modules.relative(path),
+        path: Modules.relative_path(path),
         line: line,
-        writes: type != :action and Actions.stored?(module)
+        writes: type != :action and Actions.sql_resource?(module)
       }
     end
   end
 
-  defp place(resource, action),
-    do: place_from_annotation(action) || place_from_text(resource, action)
+  defp action_location(resource, action),
+    do: location_from_annotation(action) || location_from_text(resource, action)
 
-  defp place_from_annotation(%{__spark_metadata__: %{anno: anno}}) when anno != nil do
+  defp location_from_annotation(%{__spark_metadata__: %{anno: anno}}) when anno != nil do
     path = to_string(:erl_anno.file(anno))
     if File.regular?(path) and in_project?(path), do: %{path: path, line: :erl_anno.line(anno)}
   end
 
-  defp place_from_annotation(_entity), do: nil
+  defp location_from_annotation(_entity), do: nil
 
   defp in_project?(path), do: not Modules.in_dependency?(path)
 
   # Finds an action's line by text search. Default actions and those added by extensions have no
   # source annotation, and before Spark 2.3 no action has one.
-  defp place_from_text(resource, %{type: type, name: name}) do
+  defp location_from_text(resource, %{type: type, name: name}) do
     {_, beam, _} = :code.get_object_code(resource)
     {:ok, {_, [compile_info: info]}} = :beam_lib.chunks(beam, [:compile_info])
     path = to_string(info[:source])

@@ -16,7 +16,7 @@ defmodule Netsplit.Actions.Records do
   """
   @spec reload_plan(struct, keyword) :: {keyword, keyword} | nil
   def reload_plan(%resource{} = record, key) do
-    with true <- Actions.stored?(resource),
+    with true <- Actions.sql_resource?(resource),
          options = [authorize?: false, tenant: tenant(record), load: load_option(record)],
          options = Enum.reject(options, &(elem(&1, 1) in [nil, []])),
          %{} = stored <- get(resource, key, options) do
@@ -59,7 +59,7 @@ defmodule Netsplit.Actions.Records do
     related =
       for relationship <- Info.relationships(resource),
           had?.(relationship) and Map.get(relationship, :manual) == nil,
-          Actions.stored?(relationship.destination) do
+          Actions.sql_resource?(relationship.destination) do
         case Enum.flat_map(
                Enum.take(List.wrap(Map.get(record, relationship.name)), 1),
                &load_option/1

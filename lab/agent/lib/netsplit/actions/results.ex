@@ -4,17 +4,22 @@ defmodule Netsplit.Actions.Results do
   @error_classes [Ash.Error.Invalid, Ash.Error.Forbidden, Ash.Error.Framework, Ash.Error.Unknown]
   @internal_fields [:__metadata__, :__order__, :__lateral_join_source__]
 
-  @doc "Returns the name and field of the first error in an Ash error result, or else nil."
-  @spec refusal(term) :: String.t() | nil
-  def refusal({:error, %class{errors: errors}}) when class in [Ash.Changeset | @error_classes],
-    do: reason(errors)
+  @doc """
+  Returns the name and field of the first error in an Ash error result, or nil for other results.
+  """
+  @spec error_summary(term) :: String.t() | nil
+  def error_summary({:error, %class{errors: errors}})
+      when class in [Ash.Changeset | @error_classes],
+      do: describe_first_error(errors)
 
-  def refusal(%{__struct__: Ash.BulkResult, status: :error, errors: errors}), do: reason(errors)
-  def refusal(_result), do: nil
+  def error_summary(%{__struct__: Ash.BulkResult, status: :error, errors: errors}),
+    do: describe_first_error(errors)
 
-  defp reason(errors) do
+  def error_summary(_result), do: nil
+
+  defp describe_first_error(errors) do
     case leaf_errors(errors) do
-      [error | _] -> Enum.join([name(error) | List.wrap(field(error))], " ")
+      [error | _] -> Enum.join([error_name(error) | List.wrap(error_field(error))], " ")
       [] -> "error"
     end
   end
@@ -51,18 +56,22 @@ defmodule Netsplit.Actions.Results do
 
   defp error_text(error) do
     message =
-      Enum.find([Map.get(error, :message), Map.get(error, :error)], name(error), &is_binary/1)
+      Enum.find(
+        [Map.get(error, :message), Map.get(error, :error)],
+        error_name(error),
+        &is_binary/1
+      )
 
     message =
       for {key, value} when is_atom(value) or is_number(value) <- Map.get(error, :vars) || [],
           reduce: message,
           do: (text -> String.replace(text, "%{#{key}}", to_string(value)))
 
-    Enum.join(List.wrap(field(error)) ++ [message], ": ")
+    Enum.join(List.wrap(error_field(error)) ++ [message], ": ")
   end
 
-  defp name(%module{}), do: module |> inspect() |> String.split(".") |> List.last()
+  defp error_name(%module{}), do: module |> inspect() |> String.split(".") |> List.last()
 
-  defp field(%{field: field}) when is_atom(field), do: field
-  defp field(_error), do: nil
+  defp error_field(%{field: field}) when is_atom(field), do: field
+  defp error_field(_error), do: nil
 end

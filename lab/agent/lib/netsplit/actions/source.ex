@@ -7,17 +7,17 @@ defmodule Netsplit.Actions.Source do
   alias Netsplit.Replay.Built
 
   @operators ~w(== != < > <= >= + - * / in <> && ||)a
-  @functions ~w(is_nil now today ago from_now contains)a
-  @expressions [Ash.Query.BooleanExpression, Ash.Query.Call, Ash.Query.Not]
+  @expression_functions ~w(is_nil now today ago from_now contains)a
+  @expression_structs [Ash.Query.BooleanExpression, Ash.Query.Call, Ash.Query.Not]
 
   @doc "Prints the call as a pipeline. `code` converts an argument to source text."
-  @spec pipeline(Built.t(), (term -> String.t())) :: String.t()
-  def pipeline(%Built{module: module, function: name, arguments: [first | rest]}, code) do
+  @spec print_pipeline(Built.t(), (term -> String.t())) :: String.t()
+  def print_pipeline(%Built{module: module, function: name, arguments: [first | rest]}, code) do
     arguments =
       for {argument, from_end} <- Enum.zip(rest, length(rest)..1//-1) do
         cond do
-          is_struct(argument) and argument.__struct__ in @expressions ->
-            "Ash.Expr.expr(#{expression(argument, code)})"
+          is_struct(argument) and argument.__struct__ in @expression_structs ->
+            "Ash.Expr.expr(#{print_expression(argument, code)})"
 
           from_end == 1 and argument != [] and Keyword.keyword?(argument) ->
             String.slice(code.(argument), 1..-2//1)
@@ -30,36 +30,40 @@ defmodule Netsplit.Actions.Source do
     "#{code.(first)}\n|> #{inspect(module)}.#{name}(#{Enum.join(arguments, ", ")})"
   end
 
-  defp expression(%{__struct__: Ash.Query.BooleanExpression} = it, code),
-    do: "#{operand(it.left, code)} #{it.op} #{operand(it.right, code)}"
+  defp print_expression(%{__struct__: Ash.Query.BooleanExpression} = it, code),
+    do: "#{print_operand(it.left, code)} #{it.op} #{print_operand(it.right, code)}"
 
-  defp expression(%{__struct__: Ash.Query.Not, expression: inner}, code),
-    do: "not(#{expression(inner, code)})"
+  defp print_expression(%{__struct__: Ash.Query.Not, expression: inner}, code),
+    do: "not(#{print_expression(inner, code)})"
 
-  defp expression(%{__struct__: Ash.Query.Call, name: name, args: [left, right]}, code)
+  defp print_expression(%{__struct__: Ash.Query.Call, name: name, args: [left, right]}, code)
        when name in @operators,
-       do: "#{operand(left, code)} #{name} #{operand(right, code)}"
+       do: "#{print_operand(left, code)} #{name} #{print_operand(right, code)}"
 
-  defp expression(%{__struct__: Ash.Query.Call, name: name, relationship_path: []} = it, code)
-       when name in @functions,
-       do: "#{name}(#{Enum.map_join(it.args, ", ", &expression(&1, code))})"
+  defp print_expression(
+         %{__struct__: Ash.Query.Call, name: name, relationship_path: []} = it,
+         code
+       )
+       when name in @expression_functions,
+       do: "#{name}(#{Enum.map_join(it.args, ", ", &print_expression(&1, code))})"
 
-  defp expression(%{__struct__: Ash.Query.Ref, attribute: name} = ref, code) when is_atom(name) do
+  defp print_expression(%{__struct__: Ash.Query.Ref, attribute: name} = ref, code)
+       when is_atom(name) do
     path = ref.relationship_path ++ [name]
     plain? = Enum.all?(path, &(Macro.classify_atom(&1) == :identifier))
     if plain?, do: Enum.join(path, "."), else: "^#{code.(ref)}"
   end
 
-  defp expression(value, code) when is_atom(value) or is_number(value), do: code.(value)
-  defp expression(value, code), do: "^#{code.(value)}"
+  defp print_expression(value, code) when is_atom(value) or is_number(value), do: code.(value)
+  defp print_expression(value, code), do: "^#{code.(value)}"
 
   # Parenthesize only binary operations: `(not x)` parses as a block, which Ash rejects.
-  defp operand(inner, code) do
+  defp print_operand(inner, code) do
     binary? =
       match?(%{__struct__: Ash.Query.BooleanExpression}, inner) or
         match?(%{__struct__: Ash.Query.Call, operator?: true}, inner)
 
-    if binary?, do: "(#{expression(inner, code)})", else: expression(inner, code)
+    if binary?, do: "(#{print_expression(inner, code)})", else: print_expression(inner, code)
   end
 
   @doc "Returns the action that the last expression runs, if it uses the resource's full name."
@@ -72,7 +76,7 @@ defmodule Netsplit.Actions.Source do
         code |> expand_pipes() |> Macro.prewalker() |> Enum.find_value(&match_call(&1, :builds))
 
       {module, name, arguments} = built || last
-      Actions.of({module, name, Enum.map(arguments, &argument_value/1)})
+      Actions.for_call({module, name, Enum.map(arguments, &argument_value/1)})
     end
   end
 
@@ -99,8 +103,8 @@ defmodule Netsplit.Actions.Source do
   defp alias_to_module(_code), do: nil
 
   @doc "Replaces each `Ash.get!` call in the AST with the result of `fun`."
-  @spec map_loads(Macro.t(), (Macro.t() -> Macro.t())) :: Macro.t()
-  def map_loads(code, fun) do
+  @spec map_get_calls(Macro.t(), (Macro.t() -> Macro.t())) :: Macro.t()
+  def map_get_calls(code, fun) do
     Macro.postwalk(expand_pipes(code), fn
       {{:., _, [{:__aliases__, _, [:Ash]}, :get!]}, _, [_, _ | _]} = load -> fun.(load)
       other -> other

@@ -23,10 +23,12 @@ defmodule Netsplit.Database.MigrationCache do
   @spec load(atom, list, function) :: term
   def load(_name, [{version, name, file}], original) when is_binary(file) do
     text = File.read!(file)
-    macros = for module <- [Ecto.Migration, Ecto.Query, __MODULE__], do: version(module)
+    macros = for module <- [Ecto.Migration, Ecto.Query, __MODULE__], do: module_version(module)
     key = :erlang.md5([text | macros])
 
-    case Cache.fetch("#{Path.basename(file)}.migration", key, fn -> compile(text, file) end) do
+    case Cache.fetch("#{Path.basename(file)}.migration", key, fn ->
+           compile_if_cacheable(text, file)
+         end) do
       {module, code} ->
         :code.purge(module)
         {:module, _} = :code.load_binary(module, String.to_charlist(file), code)
@@ -41,13 +43,13 @@ defmodule Netsplit.Database.MigrationCache do
   def load(_name, arguments, original), do: apply(original, arguments)
 
   # Use Ecto's version, because the `Ecto.Query` macros are implemented in many modules.
-  defp version(Ecto.Query), do: to_string(Application.spec(:ecto, :vsn))
-  defp version(module), do: module.module_info(:md5)
+  defp module_version(Ecto.Query), do: to_string(Application.spec(:ecto, :vsn))
+  defp module_version(module), do: module.module_info(:md5)
 
-  defp compile(text, file) do
+  defp compile_if_cacheable(text, file) do
     with {:ok, {:defmodule, _, [_, [do: body]]} = code} <- Code.string_to_quoted(text),
          {[_], forms} <- Enum.split_with(Source.forms(body), &use_migration?/1),
-         true <- Enum.all?(forms, &(directive?(&1) or ProjectFile.constant?(&1))),
+         true <- Enum.all?(forms, &(cacheable_directive?(&1) or ProjectFile.cacheable_form?(&1))),
          # Struct literals expand to the struct's current fields, so cached code could go stale.
          false <- Enum.any?(Macro.prewalker(code), &match?({:%, _, _}, &1)),
          _ = Compiler.load(),
@@ -60,6 +62,6 @@ defmodule Netsplit.Database.MigrationCache do
 
   defp use_migration?(form), do: match?({:use, _, [{:__aliases__, _, [:Ecto, :Migration]}]}, form)
 
-  defp directive?({:import, _, [{:__aliases__, _, [:Ecto, :Query]} | _]}), do: true
-  defp directive?(form), do: match?({:alias, _, _}, form)
+  defp cacheable_directive?({:import, _, [{:__aliases__, _, [:Ecto, :Query]} | _]}), do: true
+  defp cacheable_directive?(form), do: match?({:alias, _, _}, form)
 end

@@ -12,13 +12,13 @@ defmodule Netsplit.Database.Migrations do
           steps: [%{paths: [Path.t()], prefix: String.t() | nil}]
         }
 
-  @loaders %{Ecto.Adapters.Postgres => "psql", Ecto.Adapters.SQLite3 => "sqlite3"}
+  @dump_loader_programs %{Ecto.Adapters.Postgres => "psql", Ecto.Adapters.SQLite3 => "sqlite3"}
 
   @doc "The program that `ecto.load` needs for the plan's dump, if it is not on the PATH."
   @spec missing_loader(plan) :: String.t() | nil
   def missing_loader(%{repo: name, priv: priv, structure: structure}) do
     repo = Module.concat([name])
-    program = @loaders[repo.__adapter__()]
+    program = @dump_loader_programs[repo.__adapter__()]
 
     if structure && File.exists?(dump_path(repo, priv, structure)) &&
          !System.find_executable(program),
@@ -29,18 +29,18 @@ defmodule Netsplit.Database.Migrations do
   def run(%{repo: name, priv: priv, structure: structure, steps: steps}) do
     Netsplit.Database.MigrationCache.install()
     repo = Module.concat([name])
-    loaded? = structure != nil and load(repo, priv, structure)
+    loaded? = structure != nil and load_structure_dump(repo, priv, structure)
 
     for %{paths: paths, prefix: prefix} <- steps, Enum.any?(paths, &has_migrations?/1) do
       Netsplit.Database.with_repo(
         repo,
-        &migrate(&1, Enum.map(paths, fn p -> locate(p) end), prefix)
+        &migrate(&1, Enum.map(paths, fn p -> resolve_path(p) end), prefix)
       )
     end
 
     planned = steps |> Enum.flat_map(& &1.paths) |> Enum.uniq()
     {present, empty} = Enum.split_with(planned, &has_migrations?/1)
-    siblings = for name <- list_directory(locate(priv)), do: Path.join(priv, name)
+    siblings = for name <- list_directory(resolve_path(priv)), do: Path.join(priv, name)
 
     %{
       found: loaded? or present != [],
@@ -49,7 +49,10 @@ defmodule Netsplit.Database.Migrations do
     }
   end
 
-  @doc "Runs or reverts one migration whose `file` does not exist yet."
+  @doc """
+  Runs or reverts one migration from its source `text`. `file` supplies the version, and need not
+  exist.
+  """
   @spec step(%{
           repo: String.t(),
           prefix: String.t() | nil,
@@ -73,17 +76,20 @@ defmodule Netsplit.Database.Migrations do
   defp dump_path(repo, priv, %{directory: directory, file: file}) do
     path = repo.config()[:dump_path]
 
-    locate(
+    resolve_path(
       file || (path && join_if_relative(directory, path)) || Path.join(priv, "structure.sql")
     )
   end
 
-  defp load(repo, priv, structure) do
+  defp load_structure_dump(repo, priv, structure) do
     config = repo.config()
     dump = dump_path(repo, priv, structure)
 
     File.exists?(dump) and
-      case repo.__adapter__().structure_load(locate(priv), Keyword.put(config, :dump_path, dump)) do
+      case repo.__adapter__().structure_load(
+             resolve_path(priv),
+             Keyword.put(config, :dump_path, dump)
+           ) do
         {:ok, _} -> true
         {:error, output} -> raise output
       end
@@ -102,13 +108,13 @@ defmodule Netsplit.Database.Migrations do
 
   # Fall back to the project root: a node's working directory may lack build-only directories such
   # as `deps`.
-  defp locate(path) do
+  defp resolve_path(path) do
     here = Path.expand(path)
     if File.exists?(here), do: here, else: Path.expand(path, Netsplit.Node.project().root)
   end
 
   defp has_migrations?(path) do
-    directory = locate(path)
+    directory = resolve_path(path)
 
     Enum.any?(list_directory(directory), fn name ->
       name =~ ~r/^\d+_.*\.exs$/ or has_migrations?(Path.join(directory, name))

@@ -8,7 +8,7 @@ defmodule Netsplit.Database.Relay do
 
   @spec install(%{detours: [%{server: Target.address(), relay: Target.address()}]}) :: nil
   def install(%{detours: detours}) do
-    :persistent_term.put(__MODULE__, Map.new(detours, &{key(&1.server), &1.relay}))
+    :persistent_term.put(__MODULE__, Map.new(detours, &{address_key(&1.server), &1.relay}))
     Netsplit.Fence.permit(Enum.map(detours, & &1.relay))
     Netsplit.Patch.replace(:gen_tcp, [connect: 4], {__MODULE__, :connect})
     nil
@@ -17,7 +17,7 @@ defmodule Netsplit.Database.Relay do
   @doc false
   @spec connect(:connect, list, function) :: term
   def connect(:connect, [host, port, options, timeout], original) do
-    case :persistent_term.get(__MODULE__)[key(%{host: host_string(host), port: port})] do
+    case :persistent_term.get(__MODULE__)[address_key(%{host: host_string(host), port: port})] do
       nil -> original.(host, port, options, timeout)
       %{host: path, port: 0} -> original.({:local, path}, 0, options, timeout)
       %{port: relay} -> original.({127, 0, 0, 1}, relay, options -- [:inet6], timeout)
@@ -33,8 +33,8 @@ defmodule Netsplit.Database.Relay do
 
   def report(_other), do: nil
 
-  defp key(%{host: path, port: 0}), do: path
-  defp key(address), do: Target.server(address)
+  defp address_key(%{host: path, port: 0}), do: path
+  defp address_key(address), do: Target.server(address)
 
   defp host_string({:local, path}), do: host_string(path)
 

@@ -42,7 +42,7 @@ defmodule Netsplit.Database.SQLite do
   @spec query(%{file: Path.t(), sql: String.t()}) :: term
   def query(%{file: file, sql: sql}) do
     %{db: db, prepared: prepared} = connection(file)
-    result = Agent.get_and_update(prepared, &Query.value(db, sql, &1), :infinity)
+    result = Agent.get_and_update(prepared, &Query.select_value(db, sql, &1), :infinity)
     with {:error, reason} <- result, do: raise(to_string(reason))
   end
 

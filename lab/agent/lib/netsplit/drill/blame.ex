@@ -1,7 +1,7 @@
 defmodule Netsplit.Drill.Blame do
   @moduledoc """
-  Finds the child that made a supervisor or an application exit. The exit itself says only
-  `:shutdown`, so this follows the reports before it down the tree.
+  Finds the child that made a supervisor or an application exit. The exit reason is only
+  `:shutdown`, so earlier crash and supervisor reports are used to trace it down the tree.
   """
 
   alias Netsplit.Drill.Places
@@ -15,7 +15,8 @@ defmodule Netsplit.Drill.Blame do
   def new, do: %{ended: [], applications: %{}}
 
   @spec record_crash(t, pid, module, Places.place() | nil) :: t
-  def record_crash(blame, pid, module, place), do: remember(blame, {pid, :crash, {module, place}})
+  def record_crash(blame, pid, module, place),
+    do: record_exit(blame, {pid, :crash, {module, place}})
 
   @doc """
   Returns the culprit for the report of a supervisor that gave up or could not start a child.
@@ -26,7 +27,7 @@ defmodule Netsplit.Drill.Blame do
     child = child_culprit(offender)
 
     culprit =
-      case {report.reason, List.keyfind(blame.ended, pid(offender[:pid]), 0)} do
+      case {report.reason, List.keyfind(blame.ended, child_pid(offender[:pid]), 0)} do
         {{:shutdown, {:failed_to_start_child, _, _}}, _} ->
           prefer_descendant(blame.applications[application], child)
 
@@ -37,11 +38,11 @@ defmodule Netsplit.Drill.Blame do
           refine_place(child, place)
 
         {reason, nil} ->
-          refine_place(child, frame(reason))
+          refine_place(child, find_user_frame(reason))
       end
 
     blame = put_in(blame.applications[application], culprit)
-    {culprit, remember(blame, {supervisor, :supervisor, culprit})}
+    {culprit, record_exit(blame, {supervisor, :supervisor, culprit})}
   end
 
   @doc """
@@ -50,37 +51,45 @@ defmodule Netsplit.Drill.Blame do
   """
   @spec unreported_child(t, keyword) :: culprit | nil
   def unreported_child(blame, offender),
-    do: if(not List.keymember?(blame.ended, pid(offender[:pid]), 0), do: child_culprit(offender))
+    do:
+      if(not List.keymember?(blame.ended, child_pid(offender[:pid]), 0),
+        do: child_culprit(offender)
+      )
 
   @spec application_exit_place(t, atom, term) :: Places.place() | nil
   def application_exit_place(blame, application, reason) do
-    by_child? = reason == :shutdown or find(reason, &(&1 == :failed_to_start_child))
+    by_child? = reason == :shutdown or deep_find(reason, &(&1 == :failed_to_start_child))
 
     case blame.applications do
-      %{^application => {_, %{} = place}} when by_child? -> place
-      _ -> frame(reason) || Places.module(own_module(cause(reason)))
+      %{^application => {_, %{} = place}} when by_child? ->
+        place
+
+      _ ->
+        find_user_frame(reason) ||
+          Places.module_location(find_user_module(start_failure_reason(reason)))
     end
   end
 
   @doc "The first of the user's modules anywhere in a term."
-  @spec own_module(term) :: module | nil
-  def own_module(term), do: find(term, &if(is_atom(&1) and Places.own?(&1), do: &1))
+  @spec find_user_module(term) :: module | nil
+  def find_user_module(term),
+    do: deep_find(term, &if(is_atom(&1) and Places.user_module?(&1), do: &1))
 
-  defp cause({reason, {_module, :start, _arguments}}), do: reason
-  defp cause(reason), do: reason
+  defp start_failure_reason({reason, {_module, :start, _arguments}}), do: reason
+  defp start_failure_reason(reason), do: reason
 
   # A library's child may wrap one of the user's, as `{Highlander, Worker}` does.
   defp child_culprit(offender) do
     {module, _, arguments} = offender[:mfargs] || offender[:mfa]
 
-    case own_module([module, offender[:id], arguments]) do
-      nil -> {module, Places.child(offender[:id]) || Places.child(module)}
-      own -> {own, Places.module(own)}
+    case find_user_module([module, offender[:id], arguments]) do
+      nil -> {module, Places.child_location(offender[:id]) || Places.child_location(module)}
+      own -> {own, Places.module_location(own)}
     end
   end
 
-  defp pid({:restarting, pid}), do: pid
-  defp pid(pid), do: pid
+  defp child_pid({:restarting, pid}), do: pid
+  defp child_pid(pid), do: pid
 
   defp prefer_descendant({_, %{}} = culprit, _child), do: culprit
   defp prefer_descendant(_unknown, child), do: child
@@ -90,14 +99,19 @@ defmodule Netsplit.Drill.Blame do
   defp refine_place({module, nil}, place), do: {module, place}
   defp refine_place(child, _elsewhere), do: child
 
-  defp frame(term), do: find(term, &Places.frame([&1]))
+  defp find_user_frame(term), do: deep_find(term, &Places.user_frame_location([&1]))
 
-  defp find(term, pick), do: pick.(term) || find_inside(term, pick)
+  defp deep_find(term, pick), do: pick.(term) || deep_find_in_children(term, pick)
 
-  defp find_inside([head | tail], pick), do: find(head, pick) || find(tail, pick)
-  defp find_inside(tuple, pick) when is_tuple(tuple), do: find(Tuple.to_list(tuple), pick)
-  defp find_inside(map, pick) when is_map(map), do: find(Map.values(map), pick)
-  defp find_inside(_leaf, _pick), do: nil
+  defp deep_find_in_children([head | tail], pick),
+    do: deep_find(head, pick) || deep_find(tail, pick)
 
-  defp remember(blame, entry), do: %{blame | ended: Enum.take([entry | blame.ended], @max_exits)}
+  defp deep_find_in_children(tuple, pick) when is_tuple(tuple),
+    do: deep_find(Tuple.to_list(tuple), pick)
+
+  defp deep_find_in_children(map, pick) when is_map(map), do: deep_find(Map.values(map), pick)
+  defp deep_find_in_children(_leaf, _pick), do: nil
+
+  defp record_exit(blame, entry),
+    do: %{blame | ended: Enum.take([entry | blame.ended], @max_exits)}
 end

@@ -3,28 +3,32 @@ defmodule Netsplit.Drill.Calls do
 
   alias Netsplit.Drill.{Evaluation, Places, Program, State, Text}
 
-  # Longer than the default timeout of a call, so that the application's own fires first.
-  @timeout 6_000
+  # Longer than the default `GenServer.call` timeout, so that the application's timeout fires
+  # first.
+  @call_timeout_ms 6_000
 
   @doc "Runs the calls concurrently and returns their outcomes."
   @spec run_all([map]) :: [map]
   def run_all(calls) do
     calls
-    |> Task.async_stream(&outcome/1, timeout: :infinity, max_concurrency: length(calls) + 1)
+    |> Task.async_stream(&run_with_timeout/1,
+      timeout: :infinity,
+      max_concurrency: length(calls) + 1
+    )
     |> Enum.flat_map(&elem(&1, 1))
   end
 
   @doc """
   Extracts the drill's `started` variable from a `start` call's result, such as `{:ok, value}`.
   """
-  @spec unwrap(term) :: term
-  def unwrap(result)
+  @spec unwrap_start_result(term) :: term
+  def unwrap_start_result(result)
       when tuple_size(result) > 1 and (elem(result, 0) == :ok or is_pid(elem(result, 0))) do
     [_ | values] = Tuple.to_list(result)
     Enum.find(values, hd(values), &(not is_pid(&1) and not is_atom(&1)))
   end
 
-  def unwrap(result), do: result
+  def unwrap_start_result(result), do: result
 
   @doc """
   Finds and formats a remote exception inside a value, or returns nil. `:rpc` and
@@ -41,32 +45,44 @@ defmodule Netsplit.Drill.Calls do
   def remote_failure([head | tail]), do: remote_failure(head) || remote_failure(tail)
   def remote_failure(_value), do: nil
 
-  defp outcome(%{call: index, key: key} = call) do
-    case Evaluation.run(fn -> run_call(call) end, @timeout) do
-      {:ok, outcome} -> [Map.merge(outcome, %{call: index, key: key})]
-      {:error, why} -> [%{call: index, key: key, error: why}]
-      :timeout -> [%{call: index, key: key, error: "no answer within #{div(@timeout, 1_000)} s"}]
+  defp run_with_timeout(%{call: index, key: key} = call) do
+    case Evaluation.run(fn -> run_call(call) end, @call_timeout_ms) do
+      {:ok, outcome} ->
+        [Map.merge(outcome, %{call: index, key: key})]
+
+      {:error, why} ->
+        [%{call: index, key: key, error: why}]
+
+      :timeout ->
+        [%{call: index, key: key, error: "no answer within #{div(@call_timeout_ms, 1_000)} s"}]
     end
   end
 
   defp run_call(%{call: index, key: key, i: i, started: started, keeps: keeps?}) do
     value =
-      Program.part!({:call, index}).(
+      Program.fetch_closure!({:call, index}).(
         key,
         i,
         started && :erlang.binary_to_term(Base.decode64!(started))
       )
 
     cond do
-      failure = remote_failure(value) -> %{error: failure}
-      keeps? -> %{started: encode_started(unwrap(value))}
-      claims_leadership?(unwrap(value)) -> %{answer: State.digest(value), isTrue: true}
-      true -> %{answer: State.digest(value)}
+      failure = remote_failure(value) ->
+        %{error: failure}
+
+      keeps? ->
+        %{started: encode_started(unwrap_start_result(value))}
+
+      claims_leadership?(unwrap_start_result(value)) ->
+        %{answer: State.digest(value), isTrue: true}
+
+      true ->
+        %{answer: State.digest(value)}
     end
   catch
     kind, reason ->
       error = remote_failure(reason) || Text.failure(kind, reason, __STACKTRACE__)
-      Places.put(%{error: error}, Places.frame(__STACKTRACE__))
+      Places.put_location(%{error: error}, Places.user_frame_location(__STACKTRACE__))
   end
 
   # Covers the usual results of `leader?()`, `leader()` and `role()` on the leader.

@@ -15,23 +15,25 @@ defmodule Netsplit.Drill.Clock do
       [system_time: 0, system_time: 1, time_offset: 0, time_offset: 1, timestamp: 0, now: 0] ++
         [universaltime: 0, localtime: 0, date: 0, time: 0]
   ]
-  @hooks for {module, functions} <- @clock_functions,
-             {name, arity} <- functions,
-             into: %{},
-             do: {{module, name, arity}, {__MODULE__, :"#{module}_#{name}"}}
+  @clock_replacements for {module, functions} <- @clock_functions,
+                          {name, arity} <- functions,
+                          into: %{},
+                          do: {{module, name, arity}, {__MODULE__, :"#{module}_#{name}"}}
 
-  @doc "Loads the rewritten modules. Returns a note for each clock-reading module that failed."
+  @doc """
+  Loads the rewritten modules. Returns a message for each that could not be rewritten or loaded.
+  """
   @spec prepare(map) :: [String.t()]
   def prepare(_) do
     standard = for module <- @stdlib_modules, do: to_string(:code.which(module))
-    files = Enum.flat_map(directories(), &beams/1)
+    files = Enum.flat_map(app_ebin_directories(), &beam_files/1)
     versions = for module <- [__MODULE__, Rewrite], do: module.module_info(:md5)
     # Cache dependencies separately: they change less often and take longer to rewrite.
     {own, others} = Enum.split_with(files, &in_project?/1)
 
     results =
       for {name, files} <- [standard: standard, dependencies: others, project: own],
-          key = {Cache.stamp(files), versions},
+          key = {Cache.files_fingerprint(files), versions},
           result <- Cache.fetch("clock-#{name}.drill", key, fn -> rewrite_all(files) end),
           do: result
 
@@ -50,16 +52,16 @@ defmodule Netsplit.Drill.Clock do
   @spec rewrite_or_keep(binary) :: binary
   def rewrite_or_keep(beam), do: with({:ok, code} <- rewrite(beam), do: code, else: (_ -> beam))
 
-  for {{module, function, arity}, {_, hook}} <- @hooks do
+  for {{module, function, arity}, {_, hook}} <- @clock_replacements do
     arguments = Macro.generate_arguments(arity, __MODULE__)
 
     @doc false
     @spec unquote(hook)(unquote_splicing(List.duplicate(quote(do: term), arity))) :: term
     def unquote(hook)(unquote_splicing(arguments)),
-      do: read(unquote(module), unquote(function), unquote(arguments))
+      do: read_clock(unquote(module), unquote(function), unquote(arguments))
   end
 
-  defp read(module, function, arguments) do
+  defp read_clock(module, function, arguments) do
     case :persistent_term.get(__MODULE__, 0) do
       0 -> apply(module, function, arguments)
       offset -> read_with_offset(module, function, arguments, offset)
@@ -97,7 +99,7 @@ defmodule Netsplit.Drill.Clock do
     do: elem(read_with_offset(:erlang, :localtime, [], offset), 1)
 
   # The code path without OTP, Elixir, the agent and the consolidated protocols.
-  defp directories do
+  defp app_ebin_directories do
     installed = [:code.lib_dir(), Path.dirname(:code.lib_dir(:elixir))]
     installed = for directory <- installed, do: Path.expand(directory) <> "/"
 
@@ -109,7 +111,7 @@ defmodule Netsplit.Drill.Clock do
         do: directory
   end
 
-  defp beams(directory) do
+  defp beam_files(directory) do
     for {:ok, names} <- [File.ls(directory)],
         name <- Enum.sort(names),
         String.ends_with?(name, ".beam"),
@@ -139,22 +141,25 @@ defmodule Netsplit.Drill.Clock do
     imports = Rewrite.imports(beam)
 
     cond do
-      Rewrite.captures?(beam, for({{module, name, _}, _} <- @hooks, do: [module, name])) ->
+      Rewrite.captures?(
+        beam,
+        for({{module, name, _}, _} <- @clock_replacements, do: [module, name])
+      ) ->
         Rewrite.replace_calls(beam, &replacement/2)
 
-      not Enum.any?(imports, &is_map_key(@hooks, &1)) ->
+      not Enum.any?(imports, &is_map_key(@clock_replacements, &1)) ->
         :unchanged
 
       {:erlang, :load_nif, 2} in imports ->
         {:error, "it loads a NIF"}
 
       true ->
-        {:ok, Rewrite.relink(beam, @hooks)}
+        {:ok, Rewrite.relink(beam, @clock_replacements)}
     end
   end
 
   defp replacement(module, function) do
-    with {_, hook} <- @hooks[{module, function, 0}],
+    with {_, hook} <- @clock_replacements[{module, function, 0}],
          do: {:calls_and_captures, &Rewrite.remote_call(__MODULE__, hook, &1, &2)}
   end
 

@@ -5,10 +5,10 @@ defmodule Netsplit.Drill.DrillFile do
 
   alias Netsplit.Drill.Script.Syntax
 
-  @version 4
+  @latest_format_version 4
   @call_roles [:start, :change, :read, :remove]
   @code_keys [:setup, :write, :observe]
-  @invariants %{at_most_one: "at-most-one", always: "always", eventually: "eventually"}
+  @invariant_kinds %{at_most_one: "at-most-one", always: "always", eventually: "eventually"}
 
   @doc """
   Parses a drill file. `scenarios` are the valid scenario names, and `limits` are the bounds that
@@ -19,11 +19,14 @@ defmodule Netsplit.Drill.DrillFile do
     limits = Map.put(limits, :names, scenarios)
 
     text
-    |> Netsplit.Source.parse_file(@version, &drill(&1, Map.put(limits, :version, &2)))
+    |> Netsplit.Source.parse_file(
+      @latest_format_version,
+      &parse_drill(&1, Map.put(limits, :version, &2))
+    )
     |> Syntax.import_steps()
   end
 
-  defp drill({:drill, _, [name, [do: body]]} = form, limits) when is_binary(name) do
+  defp parse_drill({:drill, _, [name, [do: body]]} = form, limits) when is_binary(name) do
     start = %{name: name, line: line(form), invariants: []}
     drill = Enum.reduce(forms(body), start, &add_statement(&2, &1, form, limits))
     statement = fn key -> Enum.find(forms(body), &(elem(&1, 0) == key)) end
@@ -49,7 +52,7 @@ defmodule Netsplit.Drill.DrillFile do
     end
   end
 
-  defp drill(form, _limits),
+  defp parse_drill(form, _limits),
     do: invalid(form, ~s(expected `drill "NAME" do … end`, `alias`, `import`, `require` or `def`))
 
   defp add_statement(_drill, {key, _, _} = form, _, %{version: version})
@@ -102,13 +105,13 @@ defmodule Netsplit.Drill.DrillFile do
     Map.put(
       drill,
       :calls,
-      calls ++ [Map.merge(options, %{role: role, expression: code(code, form)})]
+      calls ++ [Map.merge(options, %{role: role, expression: expression_source(code, form)})]
     )
   end
 
   defp add_statement(drill, {key, _, [name, code]} = form, _, limits)
-       when is_map_key(@invariants, key) and is_binary(name),
-       do: add_invariant(drill, @invariants[key], name, code, form, limits)
+       when is_map_key(@invariant_kinds, key) and is_binary(name),
+       do: add_invariant(drill, @invariant_kinds[key], name, code, form, limits)
 
   defp add_statement(drill, {:unique_name, _, [name]} = form, _, limits),
     do: add_invariant(drill, "unique-name", Macro.to_string(name), name, form, limits)
@@ -132,14 +135,20 @@ defmodule Netsplit.Drill.DrillFile do
     if Enum.any?(drill.invariants, &(&1.name == name)),
       do: invalid(form, "another invariant of this drill has the same name. Rename one.")
 
-    invariant = %{kind: kind, name: name, expression: %{code(code, form) | line: line(form)}}
+    invariant = %{
+      kind: kind,
+      name: name,
+      expression: %{expression_source(code, form) | line: line(form)}
+    }
+
     %{drill | invariants: drill.invariants ++ [invariant]}
   end
 
-  defp code([do: code], form), do: source(code, line(form))
-  defp code(code, form), do: source(code, line(form))
+  defp expression_source([do: code], form), do: source(code, line(form))
+  defp expression_source(code, form), do: source(code, line(form))
 
-  defp parse_value({key, _, [code]} = form, _limits) when key in @code_keys, do: code(code, form)
+  defp parse_value({key, _, [code]} = form, _limits) when key in @code_keys,
+    do: expression_source(code, form)
 
   defp parse_value({:nodes, _, [count]}, limits),
     do: if(within?(count, limits.drillNodes), do: count)
@@ -163,11 +172,14 @@ defmodule Netsplit.Drill.DrillFile do
       do: names
   end
 
-  defp parse_value({:settle, _, [text]}, limits) when is_binary(text), do: duration(text, limits)
+  defp parse_value({:settle, _, [text]}, limits) when is_binary(text),
+    do: parse_duration(text, limits)
+
   defp parse_value({:steps, _, [[do: body]]} = form, _limits), do: Syntax.read(body, line(form))
 
   defp parse_value({:steps, _, [[timeout: timeout], [do: body]]} = form, limits) do
-    if ms = duration(timeout, limits), do: Map.put(Syntax.read(body, line(form)), :timeoutMs, ms)
+    if ms = parse_duration(timeout, limits),
+      do: Map.put(Syntax.read(body, line(form)), :timeoutMs, ms)
   end
 
   defp parse_value({:accept_unavailable, _, [reason]}, _limits) when is_binary(reason),
@@ -190,7 +202,7 @@ defmodule Netsplit.Drill.DrillFile do
 
   defp parse_value(_form, _limits), do: nil
 
-  defp duration(given, limits) do
+  defp parse_duration(given, limits) do
     ms = Syntax.milliseconds(given)
     if within?(ms, limits.duration) and ms > 0, do: ms
   end
@@ -240,7 +252,7 @@ defmodule Netsplit.Drill.DrillFile do
       ", with at most #{limits.scenarios.most} items"
   end
 
-  defp usage_message(key, _) when is_map_key(@invariants, key),
+  defp usage_message(key, _) when is_map_key(@invariant_kinds, key),
     do: ~s(`#{key}` takes a name and an expression: #{key} "NAME", EXPRESSION)
 
   defp usage_message(_key, _) do

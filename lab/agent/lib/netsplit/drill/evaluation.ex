@@ -25,7 +25,7 @@ defmodule Netsplit.Drill.Evaluation do
     spawn_monitor(fn ->
       # Set the initial call, so that this process is not attributed to the user's module it runs.
       Process.put(:"$initial_call", {__MODULE__, :start, 2})
-      send(caller, {self(), result(function)})
+      send(caller, {self(), run_catching(function)})
       afterwards.()
     end)
   end
@@ -42,7 +42,7 @@ defmodule Netsplit.Drill.Evaluation do
     Process.demonitor(monitor, [:flush])
   end
 
-  defp result(function) do
+  defp run_catching(function) do
     {:ok, function.()}
   catch
     kind, reason -> {:error, Text.failure(kind, reason, __STACKTRACE__)}

@@ -15,17 +15,20 @@ defmodule Netsplit.Drill.Libraries do
 
   @oban_peers [Oban.Peers.Database, Oban.Peers.Postgres, Oban.Peers.Global]
 
-  @doc "Returns the facts that can be read without blocking. `processes` are this node's."
+  @doc """
+  Returns the names and views that can be read without blocking. `processes` lists this node's
+  processes with their modules.
+  """
   @spec read([{pid, module}]) :: [fact]
   def read(processes) do
     Enum.concat([
-      global(),
-      Enum.flat_map(registered_names(processes, Horde.RegistryImpl), &horde/1),
-      Enum.flat_map(registered_names(processes, :pg), &pg/1),
-      Enum.flat_map(rows(:syn_table_names), &syn/1),
-      swarm(),
-      mnesia(),
-      Enum.flat_map(rows(:ra_leaderboard), &ra/1)
+      global_names(),
+      Enum.flat_map(registered_names(processes, Horde.RegistryImpl), &horde_registry_facts/1),
+      Enum.flat_map(registered_names(processes, :pg), &pg_views/1),
+      Enum.flat_map(ets_rows(:syn_table_names), &syn_facts/1),
+      swarm_names(),
+      mnesia_views(),
+      Enum.flat_map(ets_rows(:ra_leaderboard), &ra_facts/1)
     ])
   end
 
@@ -43,25 +46,26 @@ defmodule Netsplit.Drill.Libraries do
 
     trackers =
       for name <- registered_names(processes, Phoenix.Tracker.Shard),
-          do: {"the tracker #{inspect(name)}", fn -> tracker(name) end}
+          do: {"the tracker #{inspect(name)}", fn -> tracker_views(name) end}
 
     peers =
       for {pid, module} <- processes,
           module in @oban_peers,
-          do: {"Oban's leader", fn -> oban(pid) end}
+          do: {"Oban's leader", fn -> oban_leader(pid) end}
 
     supervisors ++ trackers ++ peers
   end
 
-  defp global do
+  defp global_names do
     for name <- :global.registered_names(), pid <- [:global.whereis_name(name)], is_pid(pid) do
-      if Netsplit.Drill.Places.own?(name) or not dev_dependency_name?(name),
+      if Netsplit.Drill.Places.user_module?(name) or not dev_dependency_name?(name),
         do: {:name, :global, Text.name(name), pid},
         else: {:tooling, Text.name(name)}
     end
   end
 
-  # Whether the name belongs to a dev-only or test-only dependency, such as `Mox.Server`.
+  # Whether the name's first segment matches a dev-only or test-only dependency, as in
+  # `Mox.Server`.
   defp dev_dependency_name?(name) when is_atom(name) do
     [namespace | _] = String.split(inspect(name), ".")
 
@@ -76,59 +80,65 @@ defmodule Netsplit.Drill.Libraries do
 
   defp dev_dependency_name?(_name), do: false
 
-  # `Horde.Registry.lookup/2` hides the keys of nodes that are not members, and so does this.
-  defp horde(registry) do
-    members = for {member, _} <- rows(:"members_#{registry}"), do: member
+  # Skip keys owned by non-members, as `Horde.Registry.lookup/2` does.
+  defp horde_registry_facts(registry) do
+    members = for {member, _} <- ets_rows(:"members_#{registry}"), do: member
 
     names =
-      for {key, member, {pid, _value}} <- rows(:"keys_#{registry}"),
+      for {key, member, {pid, _value}} <- ets_rows(:"keys_#{registry}"),
           member in members,
           do: {:name, :horde, Text.name({registry, key}), pid}
 
     [horde_members(registry, members) | names]
   end
 
-  defp horde_members(name, members), do: {:view, :horde, inspect(name), labels(members)}
+  defp horde_members(name, members), do: {:view, :horde, inspect(name), node_labels(members)}
 
-  defp pg(scope) do
-    for {group, [_ | _] = members, _local} <- rows(scope),
+  defp pg_views(scope) do
+    for {group, [_ | _] = members, _local} <- ets_rows(scope),
         do: {:view, :pg, Text.name({scope, group}), Enum.map(members, &Text.pid/1)}
   end
 
-  defp syn({{:syn_registry_by_name, scope}, table}),
-    do: for(row <- rows(table), do: {:name, :syn, Text.name({scope, elem(row, 0)}), elem(row, 1)})
+  defp syn_facts({{:syn_registry_by_name, scope}, table}),
+    do:
+      for(
+        row <- ets_rows(table),
+        do: {:name, :syn, Text.name({scope, elem(row, 0)}), elem(row, 1)}
+      )
 
-  defp syn({{:syn_pg_by_name, scope}, table}) do
-    groups = Enum.group_by(rows(table), &elem(elem(&1, 0), 0), &Text.pid(elem(elem(&1, 0), 1)))
+  defp syn_facts({{:syn_pg_by_name, scope}, table}) do
+    groups =
+      Enum.group_by(ets_rows(table), &elem(elem(&1, 0), 0), &Text.pid(elem(elem(&1, 0), 1)))
+
     for {group, members} <- groups, do: {:view, :pg, Text.name({scope, group}), members}
   end
 
-  defp syn(_other), do: []
+  defp syn_facts(_other), do: []
 
-  defp swarm do
-    for {:entry, name, pid, _monitor, _meta, _clock} <- rows(:swarm_registry),
+  defp swarm_names do
+    for {:entry, name, pid, _monitor, _meta, _clock} <- ets_rows(:swarm_registry),
         do: {:name, :swarm, Text.name(name), pid}
   end
 
   # While Mnesia is not running, `:mnesia.system_info/1` would call the other nodes.
-  defp mnesia do
-    for {_, :running} <- rows(:mnesia_gvar, :mnesia_status),
-        {_, nodes} <- rows(:mnesia_gvar, {:current, :db_nodes}),
-        do: {:view, :mnesia, "running_db_nodes", Enum.map(nodes, &Text.label/1)}
+  defp mnesia_views do
+    for {_, :running} <- ets_rows(:mnesia_gvar, :mnesia_status),
+        {_, nodes} <- ets_rows(:mnesia_gvar, {:current, :db_nodes}),
+        do: {:view, :mnesia, "running_db_nodes", Enum.map(nodes, &Text.node_label/1)}
   end
 
-  defp ra({cluster, _leader, members}) do
+  defp ra_facts({cluster, _leader, members}) do
     leaders =
       for {server, node} when node == node() <- members,
-          state <- rows(:ra_state, server),
+          state <- ets_rows(:ra_state, server),
           elem(state, 1) == :leader,
           pid = Process.whereis(server),
           do: {:name, :ra, Text.name(cluster), pid}
 
-    [{:view, :ra, Text.name(cluster), labels(members)} | leaders]
+    [{:view, :ra, Text.name(cluster), node_labels(members)} | leaders]
   end
 
-  defp tracker(shard) do
+  defp tracker_views(shard) do
     members =
       for {{topic, pid, key}, _meta, _tag} <-
             Phoenix.Tracker.State.online_list(call_server(shard, {:list, nil})),
@@ -137,7 +147,7 @@ defmodule Netsplit.Drill.Libraries do
     [{:view, :tracker, inspect(shard), members}]
   end
 
-  defp oban(peer) do
+  defp oban_leader(peer) do
     case :sys.get_state(peer, :infinity) do
       %{leader?: true, conf: %{name: name}} -> [{:name, :oban, Text.name(name), peer}]
       _follower -> []
@@ -145,7 +155,7 @@ defmodule Netsplit.Drill.Libraries do
   end
 
   defp call_server(name, request), do: GenServer.call(name, request, :infinity)
-  defp labels(servers), do: for({_name, node} <- servers, do: Text.label(node))
+  defp node_labels(servers), do: for({_name, node} <- servers, do: Text.node_label(node))
 
   defp registered_names(processes, module) do
     for {pid, ^module} <- processes,
@@ -153,8 +163,8 @@ defmodule Netsplit.Drill.Libraries do
         do: name
   end
 
-  defp rows(table), do: read_table(table, &:ets.tab2list/1)
-  defp rows(table, key), do: read_table(table, &:ets.lookup(&1, key))
+  defp ets_rows(table), do: read_table(table, &:ets.tab2list/1)
+  defp ets_rows(table, key), do: read_table(table, &:ets.lookup(&1, key))
 
   # A table is absent while its library is not running, and may go at any time.
   defp read_table(table, read) do

@@ -11,11 +11,11 @@ defmodule Netsplit.Drill.Look do
 
   alias Netsplit.Drill.{Evaluation, Libraries, Ownership, Places, Processes, Program, State, Text}
 
-  @wait_ms 1_000
-  @patient_wait_ms 3_000
-  # When an unanswered query is killed. Exceeds the default timeout of `GenServer.call/2`.
+  @query_wait_ms 1_000
+  @long_query_wait_ms 3_000
+  # An unanswered query is killed after this long. Exceeds the default `GenServer.call/2` timeout.
   @kill_after_ms 6_000
-  @states_per_module 16
+  @max_states_per_module 16
 
   @doc """
   Starts the server. With `states?`, each look also reads the state of the user's name holders.
@@ -32,7 +32,7 @@ defmodule Netsplit.Drill.Look do
 
   @impl true
   def handle_call({:take, patient?}, _from, state) do
-    wait = if patient?, do: @patient_wait_ms, else: @wait_ms
+    wait = if patient?, do: @long_query_wait_ms, else: @query_wait_ms
     {processes, modules} = Processes.list(state.modules)
 
     {answers, late} =
@@ -68,10 +68,10 @@ defmodule Netsplit.Drill.Look do
       for {:view, kind, name, members} <- facts,
           do: %{kind: kind, name: name, members: Enum.sort(members)}
 
-    described = Processes.describe(processes, holders, &whereis(&1, state.remote))
+    described = Processes.describe(processes, holders, &cached_remote_pid(&1, state.remote))
 
     look = %{
-      peers: Node.list() |> Enum.map(&Text.label/1) |> Enum.sort(),
+      peers: Node.list() |> Enum.map(&Text.node_label/1) |> Enum.sort(),
       names: Enum.sort_by(names, &{&1.registry, &1.name, &1.pid}),
       views: Enum.sort_by(views, &{&1.kind, &1.name}),
       processes: if(state.states?, do: with_states(described, facts, modules), else: described),
@@ -125,8 +125,8 @@ defmodule Netsplit.Drill.Look do
     states =
       for({_, process} = holder <- holders, process[:place] || process[:own], do: holder)
       |> Enum.group_by(&elem(&1, 1).module, &elem(&1, 0))
-      |> Enum.flat_map(&Enum.take(elem(&1, 1), @states_per_module))
-      |> State.of()
+      |> Enum.flat_map(&Enum.take(elem(&1, 1), @max_states_per_module))
+      |> State.read_states()
 
     for {pid, process} <- holders, into: described do
       {Text.pid(pid), if(states[pid], do: Map.put(process, :state, states[pid]), else: process)}
@@ -141,13 +141,13 @@ defmodule Netsplit.Drill.Look do
     modules = Map.new(processes)
 
     Map.new(holders, fn {pid, {registry, name}} ->
-      library? = registry not in [:oban, :ra] and not Places.own?(modules[pid])
-      {pid, library? and Ownership.own?(pid, name, modules)}
+      library? = registry not in [:oban, :ra] and not Places.user_module?(modules[pid])
+      {pid, library? and Ownership.user_owned?(pid, name, modules)}
     end)
   end
 
   # Returns the last known pid of a remote name, and requests an update for the next look.
-  defp whereis({name, node}, remote) do
+  defp cached_remote_pid({name, node}, remote) do
     send_to_agent(node, {:whereis, name, node()})
     remote[{name, node}]
   end

@@ -4,31 +4,31 @@ defmodule Netsplit.Drill.Messages do
   alias Netsplit.Cache
   alias Netsplit.Drill.{Outline, Places}
 
-  @handlers [handle_call: 3, handle_cast: 2, handle_info: 2]
+  @message_callbacks [handle_call: 3, handle_cast: 2, handle_info: 2]
 
   @doc "Returns the message-handling clauses. `lab/history/versions.ts` describes the fields."
   @spec clauses(map) :: [map]
   def clauses(_) do
     files =
       for module <- Netsplit.Node.modules(),
-          Places.own?(module),
+          Places.user_module?(module),
           do: {module, to_string(:code.which(module))}
 
     files = Enum.filter(files, &File.regular?(elem(&1, 1)))
-    key = {Cache.stamp(Enum.map(files, &elem(&1, 1))), __MODULE__.module_info(:md5)}
-    Cache.fetch("messages.drill", key, fn -> read(files) end)
+    key = {Cache.files_fingerprint(Enum.map(files, &elem(&1, 1))), __MODULE__.module_info(:md5)}
+    Cache.fetch("messages.drill", key, fn -> read_handler_clauses(files) end)
   end
 
   @doc """
   Formats a message without its values, such as `{:sold, _, _}`. Returns nil if it has no tag.
   """
-  @spec shape(term) :: String.t() | nil
-  def shape(%struct{}), do: "%#{inspect(struct)}{}"
-  def shape(message) when is_atom(message), do: inspect(message)
-  def shape(message) when is_tuple(message), do: tuple_shape(Tuple.to_list(message))
-  def shape(_other), do: nil
+  @spec message_shape(term) :: String.t() | nil
+  def message_shape(%struct{}), do: "%#{inspect(struct)}{}"
+  def message_shape(message) when is_atom(message), do: inspect(message)
+  def message_shape(message) when is_tuple(message), do: tuple_shape(Tuple.to_list(message))
+  def message_shape(_other), do: nil
 
-  defp read(files) do
+  defp read_handler_clauses(files) do
     # Skip clauses with `:file` metadata: macros generated them, like the defaults of `use
     # GenServer`.
     all =
@@ -51,25 +51,25 @@ defmodule Netsplit.Drill.Messages do
       for %{module: module, function: {name, _}} = clause <- all,
           {shape, line} <- message_literals(clause.body, clause.line),
           uniq: true,
-          do: {shape, %{function: "#{inspect(module)}.#{name}", place: place(module, line)}}
+          do: {shape, %{function: "#{inspect(module)}.#{name}", place: location_in(module, line)}}
 
     senders = Enum.group_by(senders, &elem(&1, 0), &elem(&1, 1))
 
     for %{module: module, function: {name, _} = function, head: {[message | _], guards}} = clause <-
           all,
-        function in @handlers,
+        function in @message_callbacks,
         shape = ast_shape(message) do
       %{
         handler: "#{inspect(module)}.#{name}",
         message: shape,
         pattern: :erlang.phash2(strip_variables([message | guards])),
-        place: place(module, clause.line),
+        place: location_in(module, clause.line),
         senders: Enum.take(senders[shape] || [], 8)
       }
     end
   end
 
-  defp place(module, line), do: %{Places.module(module) | line: line}
+  defp location_in(module, line), do: %{Places.module_location(module) | line: line}
 
   # Returns `{shape, line}` for each message literal that is passed to a function or bound to a
   # variable. Literals have no line metadata, so they get the enclosing line.
@@ -100,10 +100,13 @@ defmodule Netsplit.Drill.Messages do
         message_literals(values, line)
 
   defp ast_shape({:=, _, [left, right]}), do: ast_shape(left) || ast_shape(right)
-  defp ast_shape({:%, _, [struct, _]}) when is_atom(struct), do: shape(%{__struct__: struct})
+
+  defp ast_shape({:%, _, [struct, _]}) when is_atom(struct),
+    do: message_shape(%{__struct__: struct})
+
   defp ast_shape({:{}, _, items}), do: tuple_shape(items)
   defp ast_shape({tag, value}), do: tuple_shape([tag, value])
-  defp ast_shape(atom) when is_atom(atom), do: shape(atom)
+  defp ast_shape(atom) when is_atom(atom), do: message_shape(atom)
   defp ast_shape(_other), do: nil
 
   defp tuple_shape([tag | values]) when is_atom(tag),

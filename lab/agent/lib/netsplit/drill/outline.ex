@@ -41,7 +41,9 @@ defmodule Netsplit.Drill.Outline do
     end
   end
 
-  @doc "The facts of expanded Elixir code, the outermost first."
+  @doc """
+  Returns the remote calls and atoms in expanded Elixir code with their lines, outermost first.
+  """
   @spec facts(Macro.t(), non_neg_integer) :: [fact]
   def facts({{:., _, [module, function]}, meta, arguments}, line) when is_atom(module) do
     line = meta[:line] || line

@@ -18,10 +18,10 @@ defmodule Netsplit.Drill.Ownership do
 
   @doc """
   Whether the user named or started the process. `name` is formatted by `Netsplit.Drill.Text`, and
-  `modules` covers all local processes.
+  `modules` maps each local pid to its module.
   """
-  @spec own?(pid, String.t(), %{pid => module}) :: boolean
-  def own?(pid, name, modules), do: named_by_user?(name) or started_by_user?(pid, modules)
+  @spec user_owned?(pid, String.t(), %{pid => module}) :: boolean
+  def user_owned?(pid, name, modules), do: named_by_user?(name) or started_by_user?(pid, modules)
 
   @doc "Whether a Horde supervisor is among the ancestors. Cached in the process dictionary."
   @spec under_horde?(pid, %{pid => module}) :: boolean
@@ -53,7 +53,7 @@ defmodule Netsplit.Drill.Ownership do
 
   defp started_by_user?(pid, modules) do
     ancestors = ancestors(pid)
-    ancestors != nil and started_by?(ancestors, modules, own_application?(pid))
+    ancestors != nil and started_by?(ancestors, modules, in_user_application?(pid))
   end
 
   defp started_by?([], _modules, own_application?), do: own_application?
@@ -62,7 +62,7 @@ defmodule Netsplit.Drill.Ownership do
     module = modules[if(is_atom(parent), do: Process.whereis(parent), else: parent)]
 
     cond do
-      module == Evaluation or Places.own?(module) -> true
+      module == Evaluation or Places.user_module?(module) -> true
       defers_to_ancestors?(module, parent, above) -> started_by?(above, modules, own_application?)
       true -> false
     end
@@ -77,7 +77,7 @@ defmodule Netsplit.Drill.Ownership do
     do: module in [nil, :application_master | @generic_supervisors]
 
   # A process outside any application counts as the user's: drill expressions run there.
-  defp own_application?(pid) do
+  defp in_user_application?(pid) do
     case :application.get_application(pid) do
       {:ok, application} -> application in Netsplit.Node.project().applications
       :undefined -> true

@@ -16,7 +16,7 @@ defmodule Netsplit.Drill.Places do
 
   # How to find the line that represents each library in the user's code, in order of preference:
   # a setup call, then any use of one of its modules.
-  @landmarks [
+  @library_usage_patterns [
     global: [{:global, [:register_name, :re_register_name]}, :global],
     horde: [Horde.DynamicSupervisor, Horde.Registry, Horde.Cluster],
     syn: [{:syn, [:add_node_to_scopes, :register]}, :syn],
@@ -50,24 +50,27 @@ defmodule Netsplit.Drill.Places do
 
     starters = for name <- applications, {module, _} <- [Application.spec(name, :mod)], do: module
     versions = for module <- [__MODULE__, Outline], do: module.module_info(:md5)
-    key = {Cache.stamp(Enum.sort(Map.values(files))), versions, starters, root}
-    index = Cache.fetch("places.drill", key, fn -> index(files, starters) end)
+    key = {Cache.files_fingerprint(Enum.sort(Map.values(files))), versions, starters, root}
+    index = Cache.fetch("places.drill", key, fn -> build_index(files, starters) end)
     :persistent_term.put(__MODULE__, Map.put(index, :files, files))
   end
 
-  @spec landmarks() :: %{atom => place}
-  def landmarks, do: index().landmarks
+  @spec library_locations() :: %{atom => place}
+  def library_locations, do: index().landmarks
 
-  @spec own?(term) :: boolean
-  def own?(module), do: is_map_key(index().modules, module)
+  @spec user_module?(term) :: boolean
+  def user_module?(module), do: is_map_key(index().modules, module)
 
-  @doc "Where one of the user's modules names or starts its process."
-  @spec module(term) :: place | nil
-  def module(module), do: index().modules[module]
+  @doc """
+  Returns the line where a user's module registers or starts its process, falling back to its
+  `defmodule`. Returns nil for other modules.
+  """
+  @spec module_location(term) :: place | nil
+  def module_location(module), do: index().modules[module]
 
   @doc "Where a supervisor of the user lists a library's module or a process name."
-  @spec child(term) :: place | nil
-  def child(atom) do
+  @spec child_location(term) :: place | nil
+  def child_location(atom) do
     with %{} = place <- index().children[atom], do: refine_line(place, atom)
   end
 
@@ -82,20 +85,20 @@ defmodule Netsplit.Drill.Places do
   @spec classify_atom(String.t()) :: :module | :name | nil
   def classify_atom(text), do: index().words[text]
 
-  @spec function(module, atom, arity) :: place | nil
-  def function(module, name, arity) do
-    with %{} = place <- module(module) do
+  @spec function_location(module, atom, arity) :: place | nil
+  def function_location(module, name, arity) do
+    with %{} = place <- module_location(module) do
       %{facts: facts, line: first} = Outline.read(index().files[module])
       %{place | line: find_line(facts, &(&1 == {:def, name, arity})) || first}
     end
   end
 
   @doc "The innermost frame in the user's code."
-  @spec frame(list) :: place | nil
-  def frame(stack) do
+  @spec user_frame_location(list) :: place | nil
+  def user_frame_location(stack) do
     Enum.find_value(stack, fn frame ->
       with {module, _, _, location} when is_list(location) <- frame,
-           %{path: path} <- module(module),
+           %{path: path} <- module_location(module),
            line when is_integer(line) and line > 0 <- location[:line],
            true <- Path.basename(to_string(location[:file])) == Path.basename(path) do
         %{path: path, line: line}
@@ -105,13 +108,14 @@ defmodule Netsplit.Drill.Places do
     end)
   end
 
-  @doc "Adds a place to a reply, if there is one."
-  @spec put(map, atom, place | nil) :: map
-  def put(map, key \\ :place, place), do: if(place, do: Map.put(map, key, place), else: map)
+  @doc "Puts the source location into the map under `key`, unless the location is nil."
+  @spec put_location(map, atom, place | nil) :: map
+  def put_location(map, key \\ :place, place),
+    do: if(place, do: Map.put(map, key, place), else: map)
 
   defp index, do: :persistent_term.get(__MODULE__)
 
-  defp index(files, starters) do
+  defp build_index(files, starters) do
     root = Netsplit.Node.project().root
 
     outlines =
@@ -131,7 +135,7 @@ defmodule Netsplit.Drill.Places do
     outlines = Enum.sort_by(outlines, &{not supervises?(&1), &1.path, &1.line})
 
     landmarks =
-      for {library, uses} <- @landmarks,
+      for {library, uses} <- @library_usage_patterns,
           place = Enum.find_value(uses, &first_use(outlines, &1)),
           into: %{application: application_place(outlines, starters)},
           do: {library, place}
@@ -142,7 +146,7 @@ defmodule Netsplit.Drill.Places do
           {{:atom, atom}, line} <- outline.facts,
           String.starts_with?(Atom.to_string(atom), "Elixir."),
           into: %{},
-          do: {atom, place(outline, line)}
+          do: {atom, location_in(outline, line)}
 
     %{
       modules: Map.new(outlines, &{&1.module, start_place(&1)}),
@@ -191,7 +195,7 @@ defmodule Netsplit.Drill.Places do
         find_line(facts, &match?({:def, :start_link, _}, &1)) ||
         find_line(facts, &match?({:def, :init, _}, &1))
 
-    place(outline, line || outline.line)
+    location_in(outline, line || outline.line)
   end
 
   defp starts_behaviour?({:call, module, name, _}) when name in [:start_link, :start],
@@ -205,7 +209,7 @@ defmodule Netsplit.Drill.Places do
         %{path: "mix.exs", line: 1}
 
       outline ->
-        place(outline, find_line(outline.facts, &(&1 == {:def, :start, 2})) || outline.line)
+        location_in(outline, find_line(outline.facts, &(&1 == {:def, :start, 2})) || outline.line)
     end
   end
 
@@ -217,7 +221,7 @@ defmodule Netsplit.Drill.Places do
           &Enum.any?(names, fn name -> match?({:call, ^module, ^name, _}, &1) end)
         )
 
-      line && place(outline, line)
+      line && location_in(outline, line)
     end)
   end
 
@@ -226,7 +230,7 @@ defmodule Netsplit.Drill.Places do
       line =
         find_line(outline.facts, &(&1 == {:atom, module} or match?({:call, ^module, _, _}, &1)))
 
-      line && refine_line(place(outline, line), module)
+      line && refine_line(location_in(outline, line), module)
     end)
   end
 
@@ -247,5 +251,5 @@ defmodule Netsplit.Drill.Places do
   defp find_line(facts, wanted?),
     do: Enum.find_value(facts, fn {fact, line} -> if wanted?.(fact), do: line end)
 
-  defp place(outline, line), do: %{path: outline.path, line: max(line, 1)}
+  defp location_in(outline, line), do: %{path: outline.path, line: max(line, 1)}
 end

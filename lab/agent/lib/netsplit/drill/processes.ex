@@ -35,14 +35,14 @@ defmodule Netsplit.Drill.Processes do
   @max_heap_words 500_000
 
   @doc """
-  Returns `{processes, cache}`: the local processes with their modules, and a cache of the settled
-  entries to pass as `known` next time.
+  Returns `{processes, cache}`: the local processes with their modules, and those whose module is
+  final, to pass as `known` next time.
   """
   @spec list(%{pid => module}) :: {[{pid, module}], %{pid => module}}
   def list(known) do
     processes =
       for pid <- Process.list(),
-          {module, final?} <- [if(known[pid], do: {known[pid], true}, else: identify(pid))],
+          {module, final?} <- [if(known[pid], do: {known[pid], true}, else: identify_module(pid))],
           do: {pid, module, final?}
 
     {for({pid, module, _} <- processes, do: {pid, module}),
@@ -51,11 +51,15 @@ defmodule Netsplit.Drill.Processes do
 
   # Returns `{module, final?}`. The result is final only for a waiting process: one that has not
   # run yet has not recorded its initial call.
-  defp identify(pid) do
+  defp identify_module(pid) do
     with [status: status, initial_call: spawned, dictionary: dictionary] <-
            Process.info(pid, [:status, :initial_call, :dictionary]) do
       recorded = with {_, call} <- List.keyfind(dictionary, :"$initial_call", 0), do: call
-      module = callback_module(pid, recorded) || module(recorded) || spawned_module(pid, spawned)
+
+      module =
+        callback_module(pid, recorded) || initial_call_module(recorded) ||
+          spawned_module(pid, spawned)
+
       {module, status == :waiting}
     end
   end
@@ -71,7 +75,7 @@ defmodule Netsplit.Drill.Processes do
          {_, trace} <- Process.info(pid, :backtrace),
          false <- String.contains?(trace, "'Elixir.Agent.Server'"),
          slots = Regex.scan(module_slot_regex(), trace, capture: :all_but_first),
-         [callback] <- for([name] <- slots, own <- own_server(name), uniq: true, do: own) do
+         [callback] <- for([name] <- slots, own <- user_server_module(name), uniq: true, do: own) do
       callback
     else
       _ -> nil
@@ -86,9 +90,12 @@ defmodule Netsplit.Drill.Processes do
   defp server_loop_frame?({module, function, _, _}),
     do: module == :gen_server and function in @server_loop_functions
 
-  defp own_server(name) do
+  defp user_server_module(name) do
     module = String.to_existing_atom(name)
-    if Places.own?(module) and function_exported?(module, :init, 1), do: [module], else: []
+
+    if Places.user_module?(module) and function_exported?(module, :init, 1),
+      do: [module],
+      else: []
   rescue
     ArgumentError -> []
   end
@@ -117,10 +124,10 @@ defmodule Netsplit.Drill.Processes do
   end
 
   @doc "The module of an initial call as `:proc_lib` records it."
-  @spec module(term) :: module | nil
-  def module({:supervisor, module, _}), do: module
-  def module({module, _, _}) when is_atom(module), do: module
-  def module(_other), do: nil
+  @spec initial_call_module(term) :: module | nil
+  def initial_call_module({:supervisor, module, _}), do: module
+  def initial_call_module({module, _, _}) when is_atom(module), do: module
+  def initial_call_module(_other), do: nil
 
   defp spawned_module(pid, {:erlang, :apply, 2}) do
     case Process.info(pid, :current_stacktrace) do
@@ -139,13 +146,13 @@ defmodule Netsplit.Drill.Processes do
   @spec describe([{pid, module}], %{pid => boolean}, ({atom, node} -> pid | nil)) :: map
   def describe(processes, holders, whereis) do
     for {pid, module} <- processes,
-        listed? <- [Places.own?(module) or is_map_key(holders, pid)],
+        listed? <- [Places.user_module?(module) or is_map_key(holders, pid)],
         listed? or module in @watched_modules,
         {:current_function, current} <- [Process.info(pid, :current_function)],
         waits <- [if(blocking_frame?(current), do: pending_call(pid, whereis))],
         listed? or waits != nil or module != :erpc,
         into: %{} do
-      process = Places.put(%{module: inspect(module)}, Places.module(module))
+      process = Places.put_location(%{module: inspect(module)}, Places.module_location(module))
       temporary? = is_map_key(holders, pid) and temporary?(module)
       process = if temporary?, do: Map.put(process, :temporary, true), else: process
       process = if holders[pid], do: Map.put(process, :own, true), else: process
@@ -156,7 +163,7 @@ defmodule Netsplit.Drill.Processes do
   # Whether the child spec has `restart: :temporary`. A custom `child_spec/1` is user code and may
   # fail on `[]`, so it runs in a separate process and the result is cached.
   defp temporary?(module) do
-    with true <- Places.own?(module), nil <- Process.get({:temporary, module}) do
+    with true <- Places.user_module?(module), nil <- Process.get({:temporary, module}) do
       result = Evaluation.run(fn -> module.child_spec([]) end, 500)
       temporary? = match?({:ok, %{restart: :temporary}}, result)
       Process.put({:temporary, module}, temporary?)
@@ -177,7 +184,7 @@ defmodule Netsplit.Drill.Processes do
       trace = to_string(trace)
       references = Regex.scan(~r/#Ref<[\d.]+>/, trace)
       id = Text.digest(if references == [], do: trace, else: references)
-      waits = Places.put(%{id: id}, Places.frame(stack))
+      waits = Places.put_location(%{id: id}, Places.user_frame_location(stack))
 
       case callee(monitors, trace, whereis) do
         nil -> waits

@@ -10,9 +10,9 @@ defmodule Netsplit.Drill.Program do
   alias Netsplit.Drill.{Clock, Elements, Evaluation, Outline, Places, Script, Text}
   alias Netsplit.Source
 
-  @module Netsplit.Drill.Expressions
+  @expressions_module Netsplit.Drill.Expressions
   @rebuilt_module Netsplit.Drill.OwnVersion
-  @closures {__MODULE__, :closures}
+  @closures_key {__MODULE__, :closures}
   @observe_timeout 10_000
   @failure_tags [:error, :timeout, :aborted, :badrpc]
 
@@ -30,13 +30,17 @@ defmodule Netsplit.Drill.Program do
         for call <- program[:traffic] || [], do: {{:call, call.index}, call.expression}
 
     names = for %{kind: "unique-name", key: key} <- invariants, do: key
-    beam = if parts != [], do: build(@module, program[:prelude], parts, names)
+
+    beam =
+      if parts != [],
+        do: compile_expressions(@expressions_module, program[:prelude], parts, names)
+
     {expanded, helpers} = if beam, do: expanded_code(beam), else: {[], []}
-    calls = Map.new(expanded, fn {key, code} -> {key, calls(code)} end)
+    calls = Map.new(expanded, fn {key, code} -> {key, remote_calls(code)} end)
     if program[:steps], do: check_script(expanded[:steps], helpers, program.steps)
     for {key, source} <- parts, call <- calls[key] || [], do: check_defined(call, source)
-    targets = Map.new(calls, fn {key, calls} -> {key, target(calls)} end)
-    own = for {key, code} <- expanded, !targets[key], reaches_own?(code, helpers), do: key
+    targets = Map.new(calls, fn {key, calls} -> {key, first_user_function(calls)} end)
+    own = for {key, code} <- expanded, !targets[key], reaches_user_code?(code, helpers), do: key
 
     code = beam && Clock.rewrite_or_keep(beam)
     if code != beam, do: load(code)
@@ -48,8 +52,10 @@ defmodule Netsplit.Drill.Program do
       source: {program[:prelude], parts, names}
     })
 
-    :persistent_term.put(@closures, %{})
-    if beam != nil and program[:setup] == nil, do: :persistent_term.put(@closures, closures())
+    :persistent_term.put(@closures_key, %{})
+
+    if beam != nil and program[:setup] == nil,
+      do: :persistent_term.put(@closures_key, run_setup_for_closures())
 
     %{
       targets: Map.filter(targets, fn {key, place} -> is_atom(key) and place != nil end),
@@ -57,13 +63,13 @@ defmodule Netsplit.Drill.Program do
       calls:
         for(
           {{:call, index} = key, place} <- targets,
-          do: Places.put(%{index: index, own: key in own}, :target, place)
+          do: Places.put_location(%{index: index, own: key in own}, :target, place)
         ),
-      invariants: Enum.map(invariants, &describe(&1, targets[&1.key], &1.key in own))
+      invariants: Enum.map(invariants, &describe_invariant(&1, targets[&1.key], &1.key in own))
     }
   end
 
-  defp build(name, prelude, parts, names) do
+  defp compile_expressions(name, prelude, parts, names) do
     for {_, source} <- parts, source[:quoted] == nil, error = Source.syntax_error(source) do
       raise "`#{source.text}` is not valid Elixir: #{error}"
     end
@@ -73,7 +79,7 @@ defmodule Netsplit.Drill.Program do
     quoted = Map.new(parts, fn {key, source} -> {key, Source.quoted(source, file)} end)
     {setup, quoted} = Map.pop(quoted, :setup)
     {names, quoted} = Map.split(quoted, names)
-    closures = for {key, code} <- quoted, do: {key, closure(key, code)}
+    closures = for {key, code} <- quoted, do: {key, quote_closure(key, code)}
 
     module =
       quote do
@@ -94,20 +100,20 @@ defmodule Netsplit.Drill.Program do
         Keyword.fetch!(modules, name)
 
       %{error: error, line: line} ->
-        error = if quoted[:steps], do: Script.Syntax.explain(error), else: error
+        error = if quoted[:steps], do: Script.Syntax.explain_compile_error(error), else: error
         raise "#{location_prefix(path, line)}the drill does not compile: #{error}"
     end
   end
 
-  defp closure(:write, code),
+  defp quote_closure(:write, code),
     do: quote(do: fn unquote({:i, [generated: true], nil}) -> unquote(code) end)
 
-  defp closure({:call, _index}, code) do
+  defp quote_closure({:call, _index}, code) do
     variables = for name <- [:key, :i, :started], do: {name, [generated: true], nil}
     quote(do: fn unquote_splicing(variables) -> unquote(code) end)
   end
 
-  defp closure(_key, code), do: quote(do: fn -> unquote(code) end)
+  defp quote_closure(_key, code), do: quote(do: fn -> unquote(code) end)
 
   defp location_prefix(nil, _line), do: ""
   defp location_prefix(path, line) when line in [nil, 0], do: "#{path}: "
@@ -131,22 +137,23 @@ defmodule Netsplit.Drill.Program do
     {parts, helpers}
   end
 
-  # The remote calls, the outermost first.
-  defp calls(code),
+  # Returns the MFA of each remote call, outermost first.
+  defp remote_calls(code),
     do: for({{:call, m, f, arity}, _} <- Outline.facts(code, 0), do: {m, f, arity})
 
-  defp reaches_own?(code, helpers) do
-    {called, others} = split_called(code, helpers)
+  defp reaches_user_code?(code, helpers) do
+    {called, others} = split_called_helpers(code, helpers)
 
-    Enum.any?(Outline.facts(code, 0), fn {fact, _line} -> own?(fact) end) or
-      (called != [] and reaches_own?(Keyword.values(called), others))
+    Enum.any?(Outline.facts(code, 0), fn {fact, _line} -> refers_to_user_code?(fact) end) or
+      (called != [] and reaches_user_code?(Keyword.values(called), others))
   end
 
-  defp own?({:call, module, _name, _arity}), do: Places.own?(module)
+  defp refers_to_user_code?({:call, module, _name, _arity}), do: Places.user_module?(module)
 
-  # One of the user's modules, or a name that their supervisor gives to a process.
-  defp own?({:atom, atom}),
-    do: Places.own?(atom) or (Places.in_supervisor?(atom) and not Code.ensure_loaded?(atom))
+  # An atom counts if it is a user's module, or a process name in one of the user's supervisors.
+  defp refers_to_user_code?({:atom, atom}),
+    do:
+      Places.user_module?(atom) or (Places.in_supervisor?(atom) and not Code.ensure_loaded?(atom))
 
   # Rejects calls to undefined functions up front, at their own line, instead of letting them fail
   # inside `on`. Follows helper functions.
@@ -154,11 +161,11 @@ defmodule Netsplit.Drill.Program do
     for {{:call, module, name, arity}, line} <- Outline.facts(code, source.place.line),
         do: check_defined({module, name, arity}, put_in(source.place.line, line))
 
-    {called, others} = split_called(code, helpers)
+    {called, others} = split_called_helpers(code, helpers)
     if called != [], do: check_script(Keyword.values(called), others, source)
   end
 
-  defp split_called(code, helpers) do
+  defp split_called_helpers(code, helpers) do
     names = for {name, _, _} <- Macro.prewalker(code), is_atom(name), do: name
     Keyword.split(helpers, names)
   end
@@ -172,31 +179,38 @@ defmodule Netsplit.Drill.Program do
     end
   end
 
-  defp target(calls),
-    do: Enum.find_value(calls, fn {m, f, arity} -> Places.function(m, f, arity) end)
+  defp first_user_function(calls),
+    do: Enum.find_value(calls, fn {m, f, arity} -> Places.function_location(m, f, arity) end)
 
-  defp describe(%{kind: kind, key: key, expression: expression} = invariant, target, own?) do
+  defp describe_invariant(
+         %{kind: kind, key: key, expression: expression} = invariant,
+         target,
+         own?
+       ) do
     name =
       if kind == "unique-name",
-        do: name_text(apply(@module, :__names__, [])[key]),
+        do: name_text(apply(@expressions_module, :__names__, [])[key]),
         else: invariant.name
 
     described = if own?, do: %{kind: kind, name: name, own: true}, else: %{kind: kind, name: name}
-    described |> Places.put(expression[:place]) |> Places.put(:target, target)
+    described |> Places.put_location(expression[:place]) |> Places.put_location(:target, target)
   end
 
   defp name_text({:global, name}), do: Text.name(name)
   defp name_text({:via, _registry, name}), do: Text.name(name)
   defp name_text(name), do: Text.name(name)
 
-  defp closures, do: apply(@module, :__drill__, [])
+  defp run_setup_for_closures, do: apply(@expressions_module, :__drill__, [])
 
   defp load(code) do
-    :code.purge(@module)
-    {:module, _} = :code.load_binary(@module, ~c"drill", code)
+    :code.purge(@expressions_module)
+    {:module, _} = :code.load_binary(@expressions_module, ~c"drill", code)
   end
 
-  @doc "Runs the setup. Its process lives on, so that the tables and processes that it owns do too."
+  @doc """
+  Runs the setup, and returns the encoded closures for `bind/1`. The setup process stays alive, to
+  keep its tables and linked processes.
+  """
   @spec setup() :: String.t()
   def setup do
     live_on = fn ->
@@ -205,9 +219,9 @@ defmodule Netsplit.Drill.Program do
       Process.sleep(:infinity)
     end
 
-    case Evaluation.await(Evaluation.start(&closures/0, live_on), :infinity) do
+    case Evaluation.await(Evaluation.start(&run_setup_for_closures/0, live_on), :infinity) do
       {:ok, closures} ->
-        :persistent_term.put(@closures, closures)
+        :persistent_term.put(@closures_key, closures)
         %{code: code, version: version} = :persistent_term.get(__MODULE__)
         Base.encode64(:erlang.term_to_binary({code, version, closures}))
 
@@ -223,10 +237,11 @@ defmodule Netsplit.Drill.Program do
 
     # Load the setup node's module: a closure needs the exact code that created it, and macros may
     # expand differently on each node.
-    if :beam_lib.md5(code) != {:ok, {@module, apply(@module, :module_info, [:md5])}},
-      do: load(code)
+    if :beam_lib.md5(code) !=
+         {:ok, {@expressions_module, apply(@expressions_module, :module_info, [:md5])}},
+       do: load(code)
 
-    :persistent_term.put(@closures, closures)
+    :persistent_term.put(@closures_key, closures)
     if version != :persistent_term.get(__MODULE__).version, do: rebuild(closures.variables)
     nil
   end
@@ -243,16 +258,16 @@ defmodule Netsplit.Drill.Program do
           do: form
 
     pattern = for {name, _} <- variables, do: {name, {name, [generated: true], nil}}
-    given = quote(do: unquote(pattern) = :persistent_term.get(unquote(@closures)).variables)
+    given = quote(do: unquote(pattern) = :persistent_term.get(unquote(@closures_key)).variables)
 
-    build(
+    compile_expressions(
       @rebuilt_module,
       prelude,
       [{:setup, Source.source({:__block__, [], directives ++ [given]}, 1)} | others],
       names
     )
 
-    :persistent_term.put(@closures, apply(@rebuilt_module, :__drill__, []))
+    :persistent_term.put(@closures_key, apply(@rebuilt_module, :__drill__, []))
   end
 
   @doc """
@@ -262,20 +277,20 @@ defmodule Netsplit.Drill.Program do
   def invariant_queries do
     for %{kind: kind, name: name, key: key} <- :persistent_term.get(__MODULE__).invariants,
         kind != "eventually",
-        holds? = part(key),
-        do: {"the invariant #{inspect(name)}", fn -> facts(kind, name, holds?.()) end}
+        holds? = get_closure(key),
+        do: {"the invariant #{inspect(name)}", fn -> invariant_facts(kind, name, holds?.()) end}
   end
 
-  defp facts("always", name, value) when value in [nil, false], do: [{:broken, name}]
+  defp invariant_facts("always", name, value) when value in [nil, false], do: [{:broken, name}]
 
-  defp facts("at-most-one", name, value) when value == true or is_pid(value),
-    do: [{:name, :role, name, Text.label(node())}]
+  defp invariant_facts("at-most-one", name, value) when value == true or is_pid(value),
+    do: [{:name, :role, name, Text.node_label(node())}]
 
-  defp facts(kind, _name, value) when kind == "always" or value in [nil, false], do: []
+  defp invariant_facts(kind, _name, value) when kind == "always" or value in [nil, false], do: []
 
   # Reject other values: `{:error, :no_quorum}` and `:follower` are truthy, and would make every
   # node a leader.
-  defp facts(_kind, name, value) do
+  defp invariant_facts(_kind, name, value) do
     [
       {:unread,
        "the invariant #{inspect(name)}: it returned #{short_text(value)}, not true or false"}
@@ -291,10 +306,10 @@ defmodule Netsplit.Drill.Program do
     goals =
       for %{kind: "eventually", name: name, key: key} <-
             :persistent_term.get(__MODULE__).invariants,
-          holds? = part(key),
+          holds? = get_closure(key),
           do: {name, holds?}
 
-    observed = if part(:observe), do: %{observed: observe(known)}, else: %{}
+    observed = if get_closure(:observe), do: %{observed: observe(known)}, else: %{}
 
     if goals == [],
       do: observed,
@@ -312,9 +327,12 @@ defmodule Netsplit.Drill.Program do
   end
 
   defp observe(known) do
-    case evaluate(part!(:observe)) do
-      {:ok, value} -> if part(:write), do: stored_counters(value), else: summary(value, known)
-      {:error, why} -> %{error: why}
+    case evaluate(fetch_closure!(:observe)) do
+      {:ok, value} ->
+        if get_closure(:write), do: stored_counters(value), else: summarize_observed(value, known)
+
+      {:error, why} ->
+        %{error: why}
     end
   end
 
@@ -323,16 +341,19 @@ defmodule Netsplit.Drill.Program do
          do: {:error, "it did not return within #{div(@observe_timeout, 1_000)} s"}
   end
 
-  defp summary(value, known) do
+  defp summarize_observed(value, known) do
     text = Text.value(value)
     summary = %{text: Text.shorten(text), digest: Text.digest(text)}
-    if summary.digest in known, do: summary, else: Map.put(summary, :elements, Elements.of(value))
+
+    if summary.digest in known,
+      do: summary,
+      else: Map.put(summary, :elements, Elements.to_lines(value))
   end
 
   defp short_text(value), do: Text.shorten(Text.value(value))
 
   defp stored_counters(value) do
-    items = items(value)
+    items = collection_items(value)
 
     if items != nil and Enum.all?(items, &is_integer/1) do
       %{values: Enum.sort(items)}
@@ -345,15 +366,15 @@ defmodule Netsplit.Drill.Program do
     end
   end
 
-  defp items({:ok, value}), do: items(value)
-  defp items(%MapSet{} = set), do: MapSet.to_list(set)
-  defp items(map) when is_map(map) and not is_struct(map), do: Map.keys(map)
-  defp items(list) when length(list) >= 0, do: list
-  defp items(_other), do: nil
+  defp collection_items({:ok, value}), do: collection_items(value)
+  defp collection_items(%MapSet{} = set), do: MapSet.to_list(set)
+  defp collection_items(map) when is_map(map) and not is_struct(map), do: Map.keys(map)
+  defp collection_items(list) when length(list) >= 0, do: list
+  defp collection_items(_other), do: nil
 
   @spec write(integer, timeout) :: map
   def write(i, timeout) do
-    write = part!(:write)
+    write = fetch_closure!(:write)
 
     case Evaluation.run(fn -> try_write(write, i) end, timeout) do
       {:ok, outcome} -> outcome
@@ -368,7 +389,7 @@ defmodule Netsplit.Drill.Program do
   catch
     kind, reason ->
       why = Text.failure(kind, reason, __STACKTRACE__)
-      Places.put(unacknowledged(why), Places.frame(__STACKTRACE__))
+      Places.put_location(unacknowledged(why), Places.user_frame_location(__STACKTRACE__))
   end
 
   defp failure_value?(value) when tuple_size(value) > 0, do: elem(value, 0) in @failure_tags
@@ -376,9 +397,9 @@ defmodule Netsplit.Drill.Program do
 
   defp unacknowledged(answer), do: %{acknowledged: false, answer: Text.shorten(answer)}
 
-  defp part(key), do: :persistent_term.get(@closures)[key]
+  defp get_closure(key), do: :persistent_term.get(@closures_key)[key]
 
-  @spec part!(term) :: function
-  def part!(key),
-    do: part(key) || raise("this node has no #{inspect(key)} yet: the setup has not run.")
+  @spec fetch_closure!(term) :: function
+  def fetch_closure!(key),
+    do: get_closure(key) || raise("this node has no #{inspect(key)} yet: the setup has not run.")
 end

@@ -58,7 +58,7 @@ defmodule Netsplit.Drill.Reports do
   @doc false
   @spec filter(:logger.log_event(), nil) :: :ignore | :stop
   def filter(%{level: level, msg: message, meta: meta}, nil) do
-    case event(message, meta) do
+    case parse_log_event(message, meta) do
       nil -> :ok
       # Synchronous, so that the CLI gets the report before the boot fails or the node halts.
       {:exit, _, _} = event -> GenServer.call(__MODULE__, event)
@@ -82,21 +82,26 @@ defmodule Netsplit.Drill.Reports do
       (wanted == :none or :logger.compare_levels(level, wanted) == :lt)
   end
 
-  defp event({:report, %{label: {:proc_lib, :crash}, report: [info | _]}}, _meta),
-    do: {:crash, self(), Processes.module(info[:initial_call]), info[:error_info]}
+  defp parse_log_event({:report, %{label: {:proc_lib, :crash}, report: [info | _]}}, _meta),
+    do: {:crash, self(), Processes.initial_call_module(info[:initial_call]), info[:error_info]}
 
-  defp event(
+  defp parse_log_event(
          {:report, %{label: {Task.Supervisor, :terminating}, report: %{reason: reason}}},
          _meta
        ),
-       do: {:crash, self(), Processes.module(Process.get(:"$initial_call")), {:exit, reason, []}}
+       do:
+         {:crash, self(), Processes.initial_call_module(Process.get(:"$initial_call")),
+          {:exit, reason, []}}
 
-  defp event({:report, %{label: {:application_controller, :exit}, report: report}}, _meta),
-    do: if(report[:exited] != :stopped, do: {:exit, report[:application], report[:exited]})
+  defp parse_log_event(
+         {:report, %{label: {:application_controller, :exit}, report: report}},
+         _meta
+       ),
+       do: if(report[:exited] != :stopped, do: {:exit, report[:application], report[:exited]})
 
   # Match on the content, because `DynamicSupervisor` and Horde's copy of it use a different
   # label.
-  defp event({:report, %{report: [{:supervisor, _} | _] = report}}, _meta) do
+  defp parse_log_event({:report, %{report: [{:supervisor, _} | _] = report}}, _meta) do
     case report[:errorContext] do
       context when context in [:shutdown, :start_error] ->
         {:supervisor, self(), :application.get_application(), Map.new(report)}
@@ -109,24 +114,24 @@ defmodule Netsplit.Drill.Reports do
     end
   end
 
-  defp event({_format, [_ | _] = arguments}, %{error_logger: %{emulator: true}}) do
+  defp parse_log_event({_format, [_ | _] = arguments}, %{error_logger: %{emulator: true}}) do
     {reason, stack} = List.last(arguments)
     {:crash, hd(arguments), nil, {:error, reason, stack}}
   end
 
-  defp event({:report, %{format: ~c"Mnesia" ++ format}}, _meta),
+  defp parse_log_event({:report, %{format: ~c"Mnesia" ++ format}}, _meta),
     do: if(:string.find(format, ~c"inconsistent_database") != :nomatch, do: :mnesia)
 
   # During a deploy, treat an unhandled message as a crash. The default `handle_info/2` only logs
   # it.
-  defp event({:report, %{label: {GenServer, :no_handle_info}, report: report}}, _meta) do
+  defp parse_log_event({:report, %{label: {GenServer, :no_handle_info}, report: report}}, _meta) do
     if Swallowed.enabled?(),
       do:
         {:crash, nil, report.module,
          {:error, :function_clause, [{report.module, :handle_info, [report.message, nil], []}]}}
   end
 
-  defp event(_message, _meta), do: nil
+  defp parse_log_event(_message, _meta), do: nil
 
   @impl true
   def init(nil), do: {:ok, %{sent: %{}, crashes: {0, nil}, blame: Blame.new()}}
@@ -142,30 +147,30 @@ defmodule Netsplit.Drill.Reports do
 
   @impl true
   def handle_cast(event, state) do
-    {:noreply, report(event, state)}
+    {:noreply, report_event(event, state)}
   catch
     # Ignore malformed events: a library may log a different shape under the same label.
     _, _ -> {:noreply, state}
   end
 
-  defp report({:crash, _pid, :application_master, _error}, state), do: state
+  defp report_event({:crash, _pid, :application_master, _error}, state), do: state
 
-  defp report({:crash, pid, module, {kind, reason, stack}}, state) do
-    {kind, reason, stack} = unwrap(kind, reason, stack)
-    module = module || Blame.own_module(Enum.reverse(stack)) || elem(List.last(stack), 0)
-    place = Places.frame(stack) || Places.module(module)
+  defp report_event({:crash, pid, module, {kind, reason, stack}}, state) do
+    {kind, reason, stack} = unwrap_task_exit(kind, reason, stack)
+    module = module || Blame.find_user_module(Enum.reverse(stack)) || elem(List.last(stack), 0)
+    place = Places.user_frame_location(stack) || Places.module_location(module)
     state = update_in(state.blame, &Blame.record_crash(&1, pid, module, place))
     state = if place, do: %{state | crashes: {elem(state.crashes, 0) + 1, module}}, else: state
-    report = Places.put(%{kind: "crash", module: inspect(module)}, place)
+    report = Places.put_location(%{kind: "crash", module: inspect(module)}, place)
     report = if pid == :job, do: Map.put(report, :inJob, true), else: report
     report = Map.merge(report, unmatched_message(reason, stack))
 
-    emit(state, report, fn ->
+    emit_throttled(state, report, fn ->
       %{reason: Text.failure(kind, reason, stack) <> unmatched_argument_text(reason, stack)}
     end)
   end
 
-  defp report({:supervisor, pid, application, report}, state) do
+  defp report_event({:supervisor, pid, application, report}, state) do
     {{module, place}, blame} = Blame.child_failed(state.blame, pid, application, report)
     state = %{state | blame: blame}
 
@@ -173,34 +178,36 @@ defmodule Netsplit.Drill.Reports do
       name = supervisor_name(report.supervisor)
       gave_up = %{kind: "supervisor-gave-up", supervisor: name, module: inspect(module)}
 
-      emit(
+      emit_throttled(
         state,
-        gave_up |> Map.merge(child_supervisor_field(report.offender)) |> Places.put(place)
+        gave_up
+        |> Map.merge(child_supervisor_field(report.offender))
+        |> Places.put_location(place)
       )
     else
       state
     end
   end
 
-  defp report({:child, %{offender: offender, reason: reason}}, state) do
+  defp report_event({:child, %{offender: offender, reason: reason}}, state) do
     case Blame.unreported_child(state.blame, offender) do
       nil ->
         state
 
       {module, place} ->
-        report = Places.put(%{kind: "child-exit", module: inspect(module)}, place)
-        emit(state, report, fn -> %{reason: Text.exit_reason(reason)} end)
+        report = Places.put_location(%{kind: "child-exit", module: inspect(module)}, place)
+        emit_throttled(state, report, fn -> %{reason: Text.exit_reason(reason)} end)
     end
   end
 
-  defp report({:exit, application, reason}, state) do
+  defp report_event({:exit, application, reason}, state) do
     place = Blame.application_exit_place(state.blame, application, reason)
-    report = Places.put(%{kind: "application-exit", application: application}, place)
+    report = Places.put_location(%{kind: "application-exit", application: application}, place)
     text = fn -> Text.one_line(Application.format_error(reason), @max_exit_length) end
-    emit(state, report, fn -> %{reason: text.()} end)
+    emit_throttled(state, report, fn -> %{reason: text.()} end)
   end
 
-  defp report(:mnesia, state), do: emit(state, %{kind: "mnesia-inconsistent"})
+  defp report_event(:mnesia, state), do: emit_throttled(state, %{kind: "mnesia-inconsistent"})
 
   # During a deploy, formats the message or job arguments that matched no clause.
   defp unmatched_argument_text(reason, [{_, _, [first | _], _} | _])
@@ -214,19 +221,20 @@ defmodule Netsplit.Drill.Reports do
   defp unmatched_message(reason, [{_, handler, [message | _], _} | _])
        when handler in [:handle_call, :handle_cast, :handle_info] and
               (reason == :function_clause or is_struct(reason, FunctionClauseError)) do
-    shape = Swallowed.enabled?() && Messages.shape(message)
+    shape = Swallowed.enabled?() && Messages.message_shape(message)
     if shape, do: %{message: shape}, else: %{}
   end
 
   defp unmatched_message(_reason, _stack), do: %{}
 
   # A failed task exits with `{error, stacktrace}`.
-  defp unwrap(:exit, {reason, [{_, _, _, location} | _] = stack}, _stack) when is_list(location),
-    do:
-      {if(match?({_, {_, _, list}} when is_list(list), reason), do: :exit, else: :error), reason,
-       stack}
+  defp unwrap_task_exit(:exit, {reason, [{_, _, _, location} | _] = stack}, _stack)
+       when is_list(location),
+       do:
+         {if(match?({_, {_, _, list}} when is_list(list), reason), do: :exit, else: :error),
+          reason, stack}
 
-  defp unwrap(kind, reason, stack), do: {kind, reason, stack}
+  defp unwrap_task_exit(kind, reason, stack), do: {kind, reason, stack}
 
   defp child_supervisor_field(offender) do
     {module, _, _} = offender[:mfargs] || offender[:mfa]
@@ -238,7 +246,7 @@ defmodule Netsplit.Drill.Reports do
   defp supervisor_name({_pid_or_scope, name}), do: Text.name(name)
   defp supervisor_name(name), do: Text.name(name)
 
-  defp emit(state, report, details \\ fn -> %{} end) do
+  defp emit_throttled(state, report, details \\ fn -> %{} end) do
     now = System.monotonic_time(:millisecond)
 
     if now - Map.get(state.sent, report, now - @throttle_ms) >= @throttle_ms do

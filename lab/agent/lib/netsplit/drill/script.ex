@@ -13,11 +13,12 @@ defmodule Netsplit.Drill.Script do
 
   @type site :: %{line: pos_integer, text: String.t()}
 
-  @deadline {__MODULE__, :deadline}
-  @queries [:nodes, :running_nodes, :node_name]
+  @deadline_key {__MODULE__, :deadline}
+  @query_steps [:nodes, :running_nodes, :node_name]
   @poll_ms 100
-  # Longer than the default timeout of `GenServer.call/2`.
-  @last_attempt_ms 6_000
+  # The minimum timeout of an `on` inside `wait_until`, unless the `on` sets its own. Longer than
+  # the default timeout of `GenServer.call/2`.
+  @min_attempt_timeout_ms 6_000
 
   @spec run(%{waitMs: pos_integer}) :: Ending.t()
   def run(%{waitMs: wait_ms}) do
@@ -25,7 +26,7 @@ defmodule Netsplit.Drill.Script do
     Ending.start()
     :persistent_term.put(__MODULE__, wait_ms)
 
-    case Evaluation.run(fn -> Ending.of(Program.part!(:steps)) end, :infinity) do
+    case Evaluation.run(fn -> Ending.run_script(Program.fetch_closure!(:steps)) end, :infinity) do
       {:ok, ending} -> ending
       {:error, why} -> %{outcome: :invalid, text: "the script exited: #{why}"}
     end
@@ -40,15 +41,15 @@ defmodule Netsplit.Drill.Script do
   @doc "Runs a step whose arguments are plain values."
   @spec step(atom, [term], site) :: term
   def step(name, [], site) when name in [:nodes, :running_nodes],
-    do: Enum.map(command(name, %{}, site), &String.to_atom/1)
+    do: Enum.map(send_command(name, %{}, site), &String.to_atom/1)
 
   def step(:node_name, [nodes], site) when is_list(nodes),
     do: Enum.map(nodes, &step(:node_name, [&1], site))
 
   def step(:node_name, [node], site),
-    do: String.to_atom(command(:node_name, %{node: name(node, site)}, site))
+    do: String.to_atom(send_command(:node_name, %{node: parse_node_name(node, site)}, site))
 
-  def step(:heal, [], site), do: fault(:heal, %{}, site)
+  def step(:heal, [], site), do: inject_fault(:heal, %{}, site)
 
   def step(:cut, arguments, site) do
     {options, sides} = Enum.split_with(arguments, &(&1 != [] and Keyword.keyword?(&1)))
@@ -56,20 +57,39 @@ defmodule Netsplit.Drill.Script do
 
     noticed =
       case Enum.concat(options) do
-        [] -> true
-        [noticed: noticed?] when is_boolean(noticed?) -> noticed?
-        [silent: silent?] when is_boolean(silent?) -> not silent?
-        [noticed: nodes] -> names(nodes, site)
-        other -> refuse("`cut` has the option `noticed:`, not #{inspect(other)}.", site)
+        [] ->
+          true
+
+        [noticed: noticed?] when is_boolean(noticed?) ->
+          noticed?
+
+        [silent: silent?] when is_boolean(silent?) ->
+          not silent?
+
+        [noticed: nodes] ->
+          parse_node_names(nodes, site)
+
+        other ->
+          abort_invalid_step("`cut` has the option `noticed:`, not #{inspect(other)}.", site)
       end
 
-    fault(:cut, %{sides: Enum.map(sides, &names(&1, site)), noticed: noticed}, site)
+    inject_fault(
+      :cut,
+      %{sides: Enum.map(sides, &parse_node_names(&1, site)), noticed: noticed},
+      site
+    )
   end
 
   def step(:shift_clock, [nodes, offset], site),
-    do: fault(:shift_clock, %{nodes: names(nodes, site), byMs: duration(offset, site)}, site)
+    do:
+      inject_fault(
+        :shift_clock,
+        %{nodes: parse_node_names(nodes, site), byMs: parse_duration(offset, site)},
+        site
+      )
 
-  def step(name, [nodes], site), do: fault(name, %{nodes: names(nodes, site)}, site)
+  def step(name, [nodes], site),
+    do: inject_fault(name, %{nodes: parse_node_names(nodes, site)}, site)
 
   @doc "Returns what the function returns on the node, or raises, exits or throws as it does."
   @spec on(term, function, term, site) :: term
@@ -80,11 +100,18 @@ defmodule Netsplit.Drill.Script do
     do: on(Enum.sort(nodes), function, options, site)
 
   def on(node, function, options, site) do
-    deadline = Process.get(@deadline)
-    timeout = timeout(options, site) || (deadline && max(deadline - now(), @last_attempt_ms))
-    call = %{node: name(node, site), closure: Remote.encode(function), timeoutMs: timeout}
+    deadline = Process.get(@deadline_key)
 
-    case command(:on, Map.put(call, :isPoll, deadline != nil), site) do
+    timeout =
+      parse_timeout(options, site) || (deadline && max(deadline - now(), @min_attempt_timeout_ms))
+
+    call = %{
+      node: parse_node_name(node, site),
+      closure: Remote.encode(function),
+      timeoutMs: timeout
+    }
+
+    case send_command(:on, Map.put(call, :isPoll, deadline != nil), site) do
       %{down: why} ->
         Ending.raise_as(Ending.invalid(why, site), :exit, {:nodedown, node}, [])
 
@@ -102,22 +129,22 @@ defmodule Netsplit.Drill.Script do
   @doc "Polls the condition and returns its first truthy value. Retries if it raises or exits."
   @spec wait_until(function, term, site) :: term
   def wait_until(condition, options, site) do
-    command(:wait_until, %{}, site)
-    timeout = timeout(options, site) || :persistent_term.get(__MODULE__)
-    outer = Process.put(@deadline, now() + timeout)
+    send_command(:wait_until, %{}, site)
+    timeout = parse_timeout(options, site) || :persistent_term.get(__MODULE__)
+    outer = Process.put(@deadline_key, now() + timeout)
 
     try do
       held(poll(condition, timeout, site), site.line)
     after
-      Process.put(@deadline, outer)
+      Process.put(@deadline_key, outer)
     end
   end
 
   # Only an attempt that began after the deadline can fail the wait, however slow the machine is.
   defp poll(condition, timeout, site) do
-    last? = now() >= Process.get(@deadline)
+    last? = now() >= Process.get(@deadline_key)
 
-    case attempt(condition) do
+    case try_condition(condition) do
       {:ok, value} ->
         value
 
@@ -133,7 +160,7 @@ defmodule Netsplit.Drill.Script do
     end
   end
 
-  defp attempt(condition) do
+  defp try_condition(condition) do
     value = Remote.evaluate(condition)
 
     if Answers.truthy?(value),
@@ -148,7 +175,7 @@ defmodule Netsplit.Drill.Script do
         %{outcome: :invalid} ->
           # Retry errors in the script itself, since `hd(leaders)` may succeed later. Re-raise
           # them after the deadline.
-          if Ending.recorded_ending(reason) || now() >= Process.get(@deadline),
+          if Ending.recorded_ending(reason) || now() >= Process.get(@deadline_key),
             do: :erlang.raise(kind, reason, __STACKTRACE__),
             else: {:unmet, []}
       end
@@ -159,25 +186,34 @@ defmodule Netsplit.Drill.Script do
   """
   @spec require_node([module], site) :: nil
   def require_node(modules, site) do
-    if :persistent_term.get(__MODULE__, nil) && Enum.any?(modules, &Places.own?/1),
-      do: refuse("`#{site.text}` runs on no node. Put the call inside `on(:a, …)`.", site)
+    if :persistent_term.get(__MODULE__, nil) && Enum.any?(modules, &Places.user_module?/1),
+      do:
+        abort_invalid_step(
+          "`#{site.text}` runs on no node. Put the call inside `on(:a, …)`.",
+          site
+        )
   end
 
-  @doc "Reports that the assertion at this line was evaluated, and returns its value."
+  @doc "Reports to the CLI that the assertion at this line passed, and returns its value."
   @spec held(value, pos_integer) :: value when value: term
   def held(value, line) do
     Control.emit(:script_asserted, line)
     value
   end
 
-  defp fault(name, fields, site) do
-    command(name, fields, site)
+  defp inject_fault(name, fields, site) do
+    send_command(name, fields, site)
     :ok
   end
 
-  defp command(name, fields, site) do
-    unless :persistent_term.get(__MODULE__, nil) || (name in @queries and Remote.inside_on?()),
-      do: refuse("`#{name}` works only in `steps`, and not inside `on`. Move it.", site)
+  defp send_command(name, fields, site) do
+    unless :persistent_term.get(__MODULE__, nil) ||
+             (name in @query_steps and Remote.inside_on?()),
+           do:
+             abort_invalid_step(
+               "`#{name}` works only in `steps`, and not inside `on`. Move it.",
+               site
+             )
 
     command = fields |> Map.merge(site) |> Map.put(:step, name)
     Control.emit(:script_command, %{from: Remote.encode(self()), command: command})
@@ -187,35 +223,46 @@ defmodule Netsplit.Drill.Script do
     end
   end
 
-  defp names(nodes, site) when is_list(nodes), do: Enum.map(nodes, &name(&1, site))
-  defp names(%MapSet{} = nodes, site), do: names(Enum.sort(nodes), site)
-  defp names(node, site), do: [name(node, site)]
+  defp parse_node_names(nodes, site) when is_list(nodes),
+    do: Enum.map(nodes, &parse_node_name(&1, site))
 
-  defp name(node, _site) when is_binary(node), do: node
-  defp name(node, _site) when is_atom(node) and node != nil, do: Atom.to_string(node)
+  defp parse_node_names(%MapSet{} = nodes, site), do: parse_node_names(Enum.sort(nodes), site)
+  defp parse_node_names(node, site), do: [parse_node_name(node, site)]
 
-  defp name(other, site),
-    do: refuse("expected a node such as :a, got #{Text.shorten(Text.value(other))}.", site)
+  defp parse_node_name(node, _site) when is_binary(node), do: node
+  defp parse_node_name(node, _site) when is_atom(node) and node != nil, do: Atom.to_string(node)
 
-  defp timeout([], _site), do: nil
-  defp timeout([{key, value}], site) when key in [:timeout, :within], do: timeout(value, site)
+  defp parse_node_name(other, site),
+    do:
+      abort_invalid_step(
+        "expected a node such as :a, got #{Text.shorten(Text.value(other))}.",
+        site
+      )
 
-  defp timeout(options, site) when is_list(options),
-    do: refuse("expected the option `timeout:`, got #{inspect(options)}.", site)
+  defp parse_timeout([], _site), do: nil
 
-  defp timeout(value, site) do
-    with ms when ms <= 0 <- duration(value, site),
-         do: refuse("a timeout must be positive, not #{inspect(value)}.", site)
+  defp parse_timeout([{key, value}], site) when key in [:timeout, :within],
+    do: parse_timeout(value, site)
+
+  defp parse_timeout(options, site) when is_list(options),
+    do: abort_invalid_step("expected the option `timeout:`, got #{inspect(options)}.", site)
+
+  defp parse_timeout(value, site) do
+    with ms when ms <= 0 <- parse_duration(value, site),
+         do: abort_invalid_step("a timeout must be positive, not #{inspect(value)}.", site)
   end
 
-  defp duration(value, site) do
+  defp parse_duration(value, site) do
     Syntax.milliseconds(value) ||
-      refuse(~s(expected milliseconds or a duration such as "30s", got #{inspect(value)}.), site)
+      abort_invalid_step(
+        ~s(expected milliseconds or a duration such as "30s", got #{inspect(value)}.),
+        site
+      )
   end
 
   # The CLI aborts the script on this event, so a `rescue` cannot hide an invalid step.
-  @spec refuse(String.t(), site) :: no_return
-  defp refuse(text, site) do
+  @spec abort_invalid_step(String.t(), site) :: no_return
+  defp abort_invalid_step(text, site) do
     Control.emit(:script_refused, Ending.invalid(text, site))
     raise ArgumentError, text
   end

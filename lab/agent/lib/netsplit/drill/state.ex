@@ -5,8 +5,8 @@ defmodule Netsplit.Drill.State do
 
   @type fields :: [%{field: String.t(), text: String.t(), digest: String.t()}]
 
-  @timeout 200
-  @depth 3
+  @get_state_timeout_ms 200
+  @max_field_depth 3
   @max_fields 40
   @max_heap_words 500_000
 
@@ -15,8 +15,8 @@ defmodule Netsplit.Drill.State do
   resets a server's idle timeout, so the cached state is used if it was the same twice and the
   server has not run since.
   """
-  @spec of([pid]) :: %{pid => fields}
-  def of(pids) do
+  @spec read_states([pid]) :: %{pid => fields}
+  def read_states(pids) do
     known = Process.get(__MODULE__, %{})
     {idle, others} = Enum.split_with(pids, &(known[&1][:idle] == {Process.info(&1, :reductions)}))
     tables = if others == [], do: %{}, else: Enum.group_by(:ets.all(), &:ets.info(&1, :owner))
@@ -27,7 +27,7 @@ defmodule Netsplit.Drill.State do
           {_, heap} when heap <= @max_heap_words <- [Process.info(pid, :total_heap_size)],
           last <- [known[pid]],
           owned = tables[pid] || [],
-          do: {pid, Evaluation.start(fn -> read(pid, owned, last) end)}
+          do: {pid, Evaluation.start(fn -> read_state(pid, owned, last) end)}
 
     now =
       for {pid, task} <- asked, into: Map.take(known, idle) do
@@ -38,9 +38,11 @@ defmodule Netsplit.Drill.State do
     for {pid, %{fields: fields}} <- now, into: %{}, do: {pid, fields}
   end
 
-  defp read(pid, tables, last) do
+  defp read_state(pid, tables, last) do
     # Wait longer for the first read only, so that a busy server does not slow down every look.
-    state = :sys.get_state(pid, if(last, do: @timeout, else: 8 * @timeout))
+    state =
+      :sys.get_state(pid, if(last, do: @get_state_timeout_ms, else: 8 * @get_state_timeout_ms))
+
     reductions = Process.info(pid, :reductions)
 
     rows =
@@ -48,7 +50,8 @@ defmodule Netsplit.Drill.State do
           do: {"rows of #{inspect(:ets.info(table, :name))}", :ets.info(table, :size)}
 
     fields =
-      for {field, value} <- Enum.take(fields(state, "state", @depth) ++ rows, @max_fields),
+      for {field, value} <-
+            Enum.take(flatten_fields(state, "state", @max_field_depth) ++ rows, @max_fields),
           do: %{
             field: field,
             text: Text.shorten("#{field}: #{Text.value(value)}"),
@@ -62,23 +65,26 @@ defmodule Netsplit.Drill.State do
   @spec digest(term) :: String.t()
   def digest(value), do: Integer.to_string(:erlang.phash2(normalize(value), 2 ** 32), 36)
 
-  defp fields(map, path, depth)
+  defp flatten_fields(map, path, depth)
        when map_size(map) in 1..@max_fields and depth > 0 and not is_struct(map, MapSet) do
     pairs = map |> Map.drop([:__struct__, :__meta__]) |> Enum.sort()
 
     if Keyword.keyword?(pairs) and not Text.scalar_struct?(map),
-      do: Enum.flat_map(pairs, fn {key, value} -> fields(value, "#{path}.#{key}", depth - 1) end),
+      do:
+        Enum.flat_map(pairs, fn {key, value} ->
+          flatten_fields(value, "#{path}.#{key}", depth - 1)
+        end),
       else: [{path, map}]
   end
 
-  defp fields(tuple, path, @depth) when tuple_size(tuple) > 1 do
+  defp flatten_fields(tuple, path, @max_field_depth) when tuple_size(tuple) > 1 do
     tuple
     |> Tuple.to_list()
-    |> Enum.with_index(&fields(&1, "elem(#{path}, #{&2})", @depth - 1))
+    |> Enum.with_index(&flatten_fields(&1, "elem(#{path}, #{&2})", @max_field_depth - 1))
     |> Enum.concat()
   end
 
-  defp fields(value, path, _depth), do: [{path, value}]
+  defp flatten_fields(value, path, _depth), do: [{path, value}]
 
   defp normalize(%struct{}) when struct in [DateTime, NaiveDateTime, Time], do: nil
   defp normalize(map) when is_map(map), do: {normalize(Map.to_list(map))}

@@ -1,7 +1,7 @@
 defmodule Netsplit.Drill.Swallowed do
   @moduledoc """
-  Reports the failures of a deploy that crash no process: a job that raises, and a call from another
-  node that raises here, whose caller may ignore the result.
+  Reports errors during a deploy that crash no process: an Oban job that raises, and a remote call
+  that raises on this node, whose caller may ignore the result.
   """
 
   alias Netsplit.Drill.{Outline, Places, Reports}
@@ -44,7 +44,8 @@ defmodule Netsplit.Drill.Swallowed do
     key = {__MODULE__, module, name}
 
     callers =
-      :persistent_term.get(key, nil) || tap(callers(module, name), &:persistent_term.put(key, &1))
+      :persistent_term.get(key, nil) ||
+        tap(find_call_sites(module, name), &:persistent_term.put(key, &1))
 
     case Enum.sort(callers) do
       [] ->
@@ -58,9 +59,9 @@ defmodule Netsplit.Drill.Swallowed do
     end
   end
 
-  defp callers(module, name) do
+  defp find_call_sites(module, name) do
     for caller <- Netsplit.Node.modules(),
-        Places.own?(caller),
+        Places.user_module?(caller),
         %{facts: facts, source: file} = Outline.read(to_string(:code.which(caller))),
         {{:atom, ^name}, line} <- facts,
         {{:atom, module}, line} in facts do

@@ -7,8 +7,8 @@ defmodule Netsplit.Drill.Text do
   @spec put_labels(%{String.t() => String.t()}) :: :ok
   def put_labels(labels), do: :persistent_term.put(__MODULE__, labels)
 
-  @spec label(node) :: String.t()
-  def label(node) do
+  @spec node_label(node) :: String.t()
+  def node_label(node) do
     name = Atom.to_string(node)
     :persistent_term.get(__MODULE__)[name] || hd(String.split(name, "@"))
   end
@@ -18,17 +18,20 @@ defmodule Netsplit.Drill.Text do
   def pid(pid) do
     encoded = :erlang.term_to_binary(pid)
     <<id::32, serial::32, creation::32>> = binary_part(encoded, byte_size(encoded), -12)
-    "#{label(node(pid))}/#{id}.#{serial}.#{Integer.to_string(creation, 36)}"
+    "#{node_label(node(pid))}/#{id}.#{serial}.#{Integer.to_string(creation, 36)}"
   end
 
-  @doc "Formats a registered name or group. Distinct terms give distinct strings."
+  @doc """
+  Formats a registered name or group, keeping the identity of pids and references. A long name is
+  shortened and ends in a hash.
+  """
   @spec name(term) :: String.t()
   def name(term) do
     text = IO.iodata_to_binary(print(term, &opaque_with_id/1))
     if byte_size(text) > @max_length, do: "#{shorten(text)} #{digest(text)}", else: text
   end
 
-  @doc "A value in full, without the identity of its pids, references, ports and functions."
+  @doc "Formats a value in full, with placeholders for pids, references, ports and functions."
   @spec value(term) :: String.t()
   def value(term), do: IO.iodata_to_binary(print(term, &opaque_placeholder/1))
 
@@ -42,7 +45,10 @@ defmodule Netsplit.Drill.Text do
     kind |> Exception.format_banner(reason, stack) |> String.trim_leading("** ") |> one_line()
   end
 
-  @doc "The reason as a term, such as `:normal`, or the error if it has a stack trace."
+  @doc """
+  Formats an exit reason: as an error if it has a stack trace, or else as a term such as
+  `:normal`.
+  """
   @spec exit_reason(term) :: String.t()
   def exit_reason({reason, [{_, _, _, location} | _] = stack}) when is_list(location),
     do: failure(:error, reason, stack)
@@ -81,17 +87,23 @@ defmodule Netsplit.Drill.Text do
     do: ["MapSet.new([", join_sorted(MapSet.to_list(set), &print(&1, opaque)), "])"]
 
   defp print(%struct{} = map, opaque),
-    do: [?%, inspect(struct), ?{, pairs(Map.drop(map, [:__struct__, :__meta__]), opaque), ?}]
+    do: [
+      ?%,
+      inspect(struct),
+      ?{,
+      print_pairs(Map.drop(map, [:__struct__, :__meta__]), opaque),
+      ?}
+    ]
 
-  defp print(%{} = map, opaque), do: ["%{", pairs(map, opaque), ?}]
+  defp print(%{} = map, opaque), do: ["%{", print_pairs(map, opaque), ?}]
 
   defp print(tuple, opaque) when is_tuple(tuple),
-    do: [?{, items(Tuple.to_list(tuple), opaque), ?}]
+    do: [?{, print_items(Tuple.to_list(tuple), opaque), ?}]
 
   defp print(list, opaque) when is_list(list) do
     if Keyword.keyword?(list),
-      do: [?[, Enum.map_intersperse(list, ", ", &keyword(&1, opaque)), ?]],
-      else: [?[, items(list, opaque), ?]]
+      do: [?[, Enum.map_intersperse(list, ", ", &print_keyword_pair(&1, opaque)), ?]],
+      else: [?[, print_items(list, opaque), ?]]
   end
 
   defp print(term, _opaque) when is_atom(term) or is_number(term) or is_bitstring(term),
@@ -99,26 +111,26 @@ defmodule Netsplit.Drill.Text do
 
   defp print(term, opaque), do: opaque.(term)
 
-  defp items([], _opaque), do: []
-  defp items([last], opaque), do: print(last, opaque)
+  defp print_items([], _opaque), do: []
+  defp print_items([last], opaque), do: print(last, opaque)
 
-  defp items([head | [_ | _] = tail], opaque),
-    do: [print(head, opaque), ", ", items(tail, opaque)]
+  defp print_items([head | [_ | _] = tail], opaque),
+    do: [print(head, opaque), ", ", print_items(tail, opaque)]
 
-  defp items([head | tail], opaque), do: [print(head, opaque), " | ", print(tail, opaque)]
+  defp print_items([head | tail], opaque), do: [print(head, opaque), " | ", print(tail, opaque)]
 
-  defp pairs(map, opaque) do
+  defp print_pairs(map, opaque) do
     pairs = Map.to_list(map)
 
     if Keyword.keyword?(pairs),
-      do: join_sorted(pairs, &keyword(&1, opaque)),
+      do: join_sorted(pairs, &print_keyword_pair(&1, opaque)),
       else:
         join_sorted(pairs, fn {key, value} ->
           [print(key, opaque), " => ", print(value, opaque)]
         end)
   end
 
-  defp keyword({key, value}, opaque),
+  defp print_keyword_pair({key, value}, opaque),
     do: [Macro.inspect_atom(:key, key), ?\s, print(value, opaque)]
 
   defp join_sorted(items, print),

@@ -9,7 +9,7 @@ defmodule Netsplit.Explore.Arguments do
   alias Netsplit.Explore.Modules
 
   @max_candidates 12
-  @depth 3
+  @max_type_depth 3
   @quantity_names ~w(n x y count size amount quantity qty cents price points score by delta index
                  number limit max min rows columns width height total level position seats)
   @guard_types %{
@@ -30,19 +30,19 @@ defmodule Netsplit.Explore.Arguments do
   Returns `{arguments, key}` candidates, most likely first. `keys` are the expressions that have
   identified a process so far.
   """
-  @spec of(mfa, [String.t()]) :: [{[String.t()], String.t() | nil}]
-  def of({module, name, arity}, keys) do
+  @spec generate(mfa, [String.t()]) :: [{[String.t()], String.t() | nil}]
+  def generate({module, name, arity}, keys) do
     %{heads: heads, attributes: attributes, defaults: defaults} = Modules.get(module)
 
     # With default arguments, only the full arity has the parameter names and the spec.
     {written, positions} = defaults[{name, arity}] || {arity, Enum.to_list(0..(arity - 1)//1)}
     given = fn all -> Enum.map(positions, &Enum.at(all, &1)) end
-    types = given.(Enum.find_value(attributes, [], &parameters(&1, {name, written})))
+    types = given.(Enum.find_value(attributes, [], &spec_parameter_types(&1, {name, written})))
 
     for {patterns, guards} <-
           heads[{name, written}] || [{List.duplicate({:var, 0, :_}, written), []}] do
       patterns = given.(patterns)
-      at = key_position(Enum.map(patterns, &variable/1))
+      at = key_position(Enum.map(patterns, &variable_name/1))
 
       choices =
         Enum.with_index(patterns, fn pattern, index ->
@@ -51,8 +51,8 @@ defmodule Netsplit.Explore.Arguments do
             guards: guards,
             key?: index == at,
             keys: keys,
-            name: variable(pattern),
-            depth: @depth
+            name: variable_name(pattern),
+            depth: @max_type_depth
           }
 
           pattern |> values_for_pattern(Enum.at(types, index), context) |> Enum.uniq()
@@ -68,21 +68,25 @@ defmodule Netsplit.Explore.Arguments do
     |> Enum.take(@max_candidates)
   end
 
-  defp parameters({:spec, {function, [spec | _]}}, function), do: parameters(spec)
-  defp parameters(_attribute, _function), do: nil
-  defp parameters({:type, _, :bounded_fun, [fun, _]}), do: parameters(fun)
-  defp parameters({:type, _, :fun, [{:type, _, :product, types}, _]}), do: types
+  defp spec_parameter_types({:spec, {function, [spec | _]}}, function),
+    do: spec_parameter_types(spec)
+
+  defp spec_parameter_types(_attribute, _function), do: nil
+  defp spec_parameter_types({:type, _, :bounded_fun, [fun, _]}), do: spec_parameter_types(fun)
+  defp spec_parameter_types({:type, _, :fun, [{:type, _, :product, types}, _]}), do: types
 
   defp key_position(names),
     do: Enum.find_index(names, &(not quantity?(&1) and &1 not in ~w(node opts options timeout)))
 
   defp quantity?(name), do: List.last(String.split(name, "_")) in @quantity_names
 
-  defp variable({:var, _, name}),
+  defp variable_name({:var, _, name}),
     do: "#{name}" |> String.replace(~r/^_+|@.*/, "") |> Macro.underscore()
 
-  defp variable({:match, _, left, right}), do: with("" <- variable(left), do: variable(right))
-  defp variable(_pattern), do: ""
+  defp variable_name({:match, _, left, right}),
+    do: with("" <- variable_name(left), do: variable_name(right))
+
+  defp variable_name(_pattern), do: ""
 
   defp combinations([]), do: [{[], 0}]
 
@@ -111,7 +115,7 @@ defmodule Netsplit.Explore.Arguments do
     do: values_for_pattern(inner, type, context)
 
   defp values_for_pattern({:var, _, var} = form, type, context) do
-    context = %{context | name: variable(form)}
+    context = %{context | name: variable_name(form)}
 
     with [] <- values_from_guards(context.guards, var, context),
          do: values_for_type(type, context)
@@ -132,9 +136,9 @@ defmodule Netsplit.Explore.Arguments do
   end
 
   defp values_for_pattern(literal, _type, context),
-    do: with([] <- literal(literal), do: sample_values(:binary, context))
+    do: with([] <- literal_source(literal), do: sample_values(:binary, context))
 
-  defp literal(form) do
+  defp literal_source(form) do
     [inspect(:erl_parse.normalise(form), limit: :infinity, printable_limit: :infinity)]
   rescue
     _ -> []
@@ -149,7 +153,7 @@ defmodule Netsplit.Explore.Arguments do
 
   defp values_from_guards({:op, _, operator, {:var, _, var}, value}, var, _context)
        when operator in [:"=:=", :==, :>=],
-       do: literal(value)
+       do: literal_source(value)
 
   defp values_from_guards({:op, _, operator, {:var, _, var}, _}, var, context)
        when operator in [:>, :<, :"=<"],
@@ -167,9 +171,9 @@ defmodule Netsplit.Explore.Arguments do
   defp values_for_type({:ann_type, _, [_, type]}, context), do: values_for_type(type, context)
 
   defp values_for_type({kind, _, _} = literal, _context) when kind in [:atom, :integer],
-    do: literal(literal)
+    do: literal_source(literal)
 
-  defp values_for_type({:type, _, :range, [first, _]}, _context), do: literal(first)
+  defp values_for_type({:type, _, :range, [first, _]}, _context), do: literal_source(first)
 
   defp values_for_type({:type, _, :union, types}, context),
     do: types |> Enum.flat_map(&values_for_type(&1, context)) |> Enum.sort_by(&(&1 == "nil"))
@@ -196,23 +200,24 @@ defmodule Netsplit.Explore.Arguments do
   defp values_for_type({:type, _, kind, _}, context), do: sample_values(kind, context)
 
   defp values_for_type({:user_type, _, name, _}, context),
-    do: values_for_type(definition(context.module, name), %{context | depth: context.depth - 1})
+    do:
+      values_for_type(type_definition(context.module, name), %{context | depth: context.depth - 1})
 
   defp values_for_type({:remote_type, _, [{_, _, module}, {_, _, name}, _]}, context) do
-    if Places.own?(module),
+    if Places.user_module?(module),
       do: values_for_type({:user_type, 0, name, []}, %{context | module: module}),
       else: sample_values(if(name == :keyword, do: Keyword, else: module), context)
   end
 
   defp values_for_type(_unknown, context), do: sample_values(:any, context)
 
-  defp definition(module, name),
+  defp type_definition(module, name),
     do: List.first(for {_, {^name, type, _}} <- Modules.get(module).attributes, do: type)
 
   defp map_values(fields, value, context) do
     case for {{:atom, _, :__struct__}, {:atom, _, module}} <- fields, do: module do
       [module] ->
-        if Places.own?(module),
+        if Places.user_module?(module),
           do: struct_values(module, context),
           else: sample_values(module, context)
 
@@ -221,7 +226,7 @@ defmodule Netsplit.Explore.Arguments do
 
       [] ->
         pairs =
-          for {key, field} <- fields, text <- literal(key) do
+          for {key, field} <- fields, text <- literal_source(key) do
             name = String.replace(text, [":", "\""], "")
             Enum.map(value.(field, %{context | name: name, keys: []}), &"#{text} => #{&1}")
           end
@@ -233,7 +238,7 @@ defmodule Netsplit.Explore.Arguments do
   # Emit `struct/2` instead of a literal, so that it compiles in a version with different fields.
   defp struct_values(module, context) do
     types =
-      with {:type, _, :map, [_ | _] = fields} <- definition(module, :t),
+      with {:type, _, :map, [_ | _] = fields} <- type_definition(module, :t),
            do: fields,
            else: (_ -> [])
 
@@ -316,12 +321,15 @@ defmodule Netsplit.Explore.Arguments do
       end
 
     server = if name in ~w(server pid), do: [inspect(context.module)], else: []
-    server ++ named_struct(context) ++ Enum.flat_map(kinds, &sample_values(&1, context))
+
+    server ++
+      structs_for_parameter_name(context) ++ Enum.flat_map(kinds, &sample_values(&1, context))
   end
 
-  defp named_struct(%{name: name, depth: depth} = context) do
-    for module <- Modules.own(),
-        depth == @depth and String.ends_with?(inspect(module), "." <> Macro.camelize(name)),
+  defp structs_for_parameter_name(%{name: name, depth: depth} = context) do
+    for module <- Modules.user_modules(),
+        depth == @max_type_depth and
+          String.ends_with?(inspect(module), "." <> Macro.camelize(name)),
         exports = Modules.get(module).exports,
         # Skip servers: their struct is their state, and a parameter named after one is usually
         # its key.

@@ -30,7 +30,7 @@ defmodule Netsplit.Explore.Attempt do
     traits = [keyed?: call.text =~ ~r/\b(key|started)\b/, named?: :undoes in call.candidate.does]
     fenced? = match?({:fenced, _}, List.last(trials).outcome)
 
-    case not (crashed? or fenced?) && Removal.of(trials, traits) do
+    case not (crashed? or fenced?) && Removal.classify(trials, traits) do
       none when none in [nil, false] -> classify(call, trials, crashed?, world)
       kind -> classify_removal(call, hd(trials), kind, world)
     end
@@ -39,8 +39,8 @@ defmodule Netsplit.Explore.Attempt do
   defp classify_removal(call, first, kind, world) do
     {role, outcome} =
       cond do
-        # In a deploy, treat it as a change: only a key that is read afterwards shows whether the
-        # removal reached the other version.
+        # In a deploy, classify the removal as a change, so that its key is still read afterwards.
+        # The read shows whether the removal reached the other version.
         world.deploy? and first.ended == 0 -> {:change, first.outcome}
         kind == :keyed -> {:remove, first.outcome}
         :added in call.candidate.does -> {:change, first.outcome}
@@ -79,9 +79,9 @@ defmodule Netsplit.Explore.Attempt do
         else: 0
 
     call = Map.merge(call, %{outcome: shown.outcome, spawned: spawned})
-    changes = if shown.outcome == :ok, do: changes(call, trials), else: []
+    changes = if shown.outcome == :ok, do: changes_caused(call, trials), else: []
     changes? = changes != []
-    role = if once?, do: :start, else: role(call, trials, changes?)
+    role = if once?, do: :start, else: infer_role(call, trials, changes?)
     offers? = role == :start or (role == :change and Results.distinct_ids?(call.values))
 
     call =
@@ -102,13 +102,13 @@ defmodule Netsplit.Explore.Attempt do
   # The blocked access may be a delayed effect of an earlier call. If so, drop that call and
   # retry.
   defp retry_without_late_effects(call, world) do
-    cleared = world |> LateEffects.clear() |> World.restart_and_reapply()
+    cleared = world |> LateEffects.drop_blocked_calls() |> World.restart_and_reapply()
     if cleared.plan == world.plan, do: {call, cleared}, else: run(call, cleared)
   end
 
   defp failed?(%{outcome: outcome}), do: match?({kind, _} when kind != :refused, outcome)
 
-  defp changes(%{spawned: spawned, key: key}, trials) do
+  defp changes_caused(%{spawned: spawned, key: key}, trials) do
     counted = if spawned > 0, do: Enum.drop(trials, 2), else: trials
 
     twice =
@@ -124,7 +124,7 @@ defmodule Netsplit.Explore.Attempt do
     if changed == [], do: [], else: changed -- Trial.idle_changes(idle_ms)
   end
 
-  defp role(
+  defp infer_role(
          %{spawned: spawned, candidate: %{does: does}, outcome: outcome} = call,
          trials,
          changes?

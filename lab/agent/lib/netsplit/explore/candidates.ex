@@ -1,6 +1,7 @@
 defmodule Netsplit.Explore.Candidates do
   @moduledoc """
-  Statically selects the public functions that start or call the application's processes.
+  Statically selects the public functions to explore: those that start or message processes, use a
+  store, reveal the leader or, in a deploy, query the database.
   """
 
   alias Netsplit.Drill.Places
@@ -22,7 +23,7 @@ defmodule Netsplit.Explore.Candidates do
         }
 
   @max_candidates 48
-  @callbacks ~w(init start_link child_spec terminate code_change config_change module_info)a
+  @otp_callbacks ~w(init start_link child_spec terminate code_change config_change module_info)a
   @removal_words ~w(crash stop kill delete remove reset clear drop destroy shutdown leave halt flush purge
               close terminate restart unregister expire evict invalidate empty finish end)
 
@@ -57,8 +58,8 @@ defmodule Netsplit.Explore.Candidates do
     {Application, :put_env} | @global_claim_calls
   ]
 
-  @servers ~w(GenServer Agent GenStateMachine :gen_server :gen_statem :rpc :erpc :ra :khepri DeltaCrdt)
-  @stores ~w(:ets :mnesia Memento Cachex ConCache Nebulex)
+  @server_libraries ~w(GenServer Agent GenStateMachine :gen_server :gen_statem :rpc :erpc :ra :khepri DeltaCrdt)
+  @store_libraries ~w(:ets :mnesia Memento Cachex ConCache Nebulex)
   @write_prefixes ~w(put insert update write dirty_write dirty_update incr mutate cast abcast multicast process_command)
 
   @doc """
@@ -68,7 +69,7 @@ defmodule Netsplit.Explore.Candidates do
   @spec find(options) :: {[t], map}
   def find(%{added: added, removed: removed, changed: changed} = options) do
     public =
-      for module <- Modules.own(),
+      for module <- Modules.user_modules(),
           {name, arity} <- Modules.get(module).exports,
           do: {module, name, arity}
 
@@ -80,7 +81,7 @@ defmodule Netsplit.Explore.Candidates do
           public_api?(mfa) or (added? and inspect(elem(mfa, 0)) not in added),
           not has_lower_arity?(mfa) or
             Exception.format_mfa(elem(mfa, 0), elem(mfa, 1), elem(mfa, 2)) in added,
-          candidate = describe(mfa, added?),
+          candidate = build_candidate(mfa, added?),
           added? or Enum.any?(candidate.does, &(&1 in wanted)),
           do: {candidate, exclusion_reason(candidate, options)}
 
@@ -118,11 +119,11 @@ defmodule Netsplit.Explore.Candidates do
   @spec related?(t, t) :: boolean
   def related?(one, other), do: not MapSet.disjoint?(one.modules, other.modules)
 
-  defp modules(reaches) do
+  defp referenced_user_modules(reaches) do
     for {:call, module, name} <- reaches,
-        Places.own?(module),
+        Places.user_module?(module),
         {:atom, atom} <- [{:atom, module} | Modules.get(module).functions[name] || []],
-        Places.own?(atom),
+        Places.user_module?(atom),
         into: MapSet.new(),
         do: atom
   end
@@ -151,54 +152,54 @@ defmodule Netsplit.Explore.Candidates do
   defp public_api?({module, name, arity}) do
     %{framework?: framework?, behaviours: behaviours, exports: exports} = Modules.get(module)
 
-    not (framework? or name in @callbacks or {:__impl__, 1} in exports or
+    not (framework? or name in @otp_callbacks or {:__impl__, 1} in exports or
            String.starts_with?("#{name}", ["_", "handle_", "MACRO-"]) or
            Enum.any?(behaviours, &callback?(&1, name, arity)))
   end
 
   # Lower arities count too, because default arguments generate them.
   defp callback?(behaviour, name, arity) do
-    Enum.any?(callbacks(behaviour), fn {f, n} ->
+    Enum.any?(library_callbacks(behaviour), fn {f, n} ->
       f == name and (n == arity or (n > arity and behaviour != Application))
     end)
   end
 
-  defp callbacks(behaviour) do
-    if not Places.own?(behaviour) and Code.ensure_loaded?(behaviour) and
+  defp library_callbacks(behaviour) do
+    if not Places.user_module?(behaviour) and Code.ensure_loaded?(behaviour) and
          function_exported?(behaviour, :behaviour_info, 1),
        do: behaviour.behaviour_info(:callbacks),
        else: []
   end
 
-  defp describe({module, name, arity} = mfa, added?) do
+  defp build_candidate({module, name, arity} = mfa, added?) do
     reaches = Graph.callees({:call, module, name})
 
     does =
       for {:call, m, f} <- reaches,
-          not Places.own?(m),
+          not Places.user_module?(m),
           kind <- call_effects(inspect(m), "#{f}"),
           uniq: true,
           do: kind
 
     traits = [
       added: added?,
-      creates: hd(words(name)) in ~w(start create new open spawn ensure launch register),
-      undoes: Enum.any?(words(name), &(&1 in @removal_words)),
+      creates: hd(name_words(name)) in ~w(start create new open spawn ensure launch register),
+      undoes: Enum.any?(name_words(name), &(&1 in @removal_words)),
       asks: does == [] and reveals_leader?(mfa, reaches),
-      internal: does != [] and internal?({:call, module, name})
+      internal: does != [] and server_internal?({:call, module, name})
     ]
 
     %{
       mfa: mfa,
       name: Exception.format_mfa(module, name, arity),
       reaches: reaches,
-      modules: modules(reaches),
+      modules: referenced_user_modules(reaches),
       does: does ++ for({trait, true} <- traits, do: trait)
     }
   end
 
-  # Whether the function may reveal the leader: a predicate about this node, or any getter in a
-  # module that runs an election.
+  # Whether a zero-arity function may reveal the leader: a predicate that looks up a node, process
+  # or flag, or a getter in a module that runs an election.
   defp reveals_leader?({module, name, 0}, reaches) do
     any? = fn calls, wanted -> Enum.any?(wanted, fn {m, f} -> {:call, m, f} in calls end) end
     elects? = any?.(Enum.concat(Map.values(Modules.get(module).functions)), @election_calls)
@@ -225,13 +226,13 @@ defmodule Netsplit.Explore.Candidates do
       name in ~w(start_child register_name whereis_or_register_name) ->
         [:starts]
 
-      library in @servers and name in ~w(start start_link) ->
+      library in @server_libraries and name in ~w(start start_link) ->
         [:starts]
 
-      library in @servers ->
+      library in @server_libraries ->
         [:calls | writes]
 
-      library in @stores ->
+      library in @store_libraries ->
         [:stores | writes]
 
       name =~ "broadcast" or name in ~w(send publish multi_call) ->
@@ -247,11 +248,11 @@ defmodule Netsplit.Explore.Candidates do
 
   # Whether another module's server callbacks call the function and no framework module does. Such
   # a function expects values that those servers built.
-  defp internal?({_, module, _} = function) do
+  defp server_internal?({_, module, _} = function) do
     {servers, web} =
       Modules.memoize(:callers, fn ->
         entries =
-          for m <- Modules.own(),
+          for m <- Modules.user_modules(),
               {f, _} <- Modules.get(m).exports,
               Modules.get(m).framework? or "#{f}" =~ ~r/^(init$|terminate$|handle_)/,
               uniq: true,
@@ -271,13 +272,13 @@ defmodule Netsplit.Explore.Candidates do
     cond do
       Enum.any?(options.removed, &matches?(mfa, &1)) -> "--explore-without names it"
       :added in does -> nil
-      effect = Effects.of({:call, module, name}) -> effect
+      effect = Effects.unsafe_reason({:call, module, name}) -> effect
       :migrates in does -> "it runs migrations"
       true -> nil
     end
   end
 
-  defp words(name), do: String.split("#{name}", ["_", "!"])
+  defp name_words(name), do: String.split("#{name}", ["_", "!"])
 
   defp priority(%{does: does, reaches: reaches, name: name} = candidate, all, %{
          seed: seed,
@@ -286,10 +287,10 @@ defmodule Netsplit.Explore.Candidates do
     touched? =
       changed != nil and
         Enum.any?(reaches, fn {:call, module, function} ->
-          Places.own?(module) and
+          Places.user_module?(module) and
             Enum.any?(
               [{:atom, module} | Modules.get(module).functions[function] || []],
-              &(Places.module(elem(&1, 1))[:path] in changed)
+              &(Places.module_location(elem(&1, 1))[:path] in changed)
             )
         end)
 

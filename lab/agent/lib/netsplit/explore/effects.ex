@@ -1,14 +1,25 @@
 defmodule Netsplit.Explore.Effects do
   @moduledoc """
-  Finds the reason why a function is unsafe to try: it can use an already open connection or port,
-  or control its node. `Netsplit.Fence` blocks only new connections and programs.
+  Explains why a function is unsafe to try: it can reach mail, HTTP, a socket or a port, or
+  control its node. `Netsplit.Fence` is not enough, since it does not block connections or ports
+  that are already open.
   """
 
   alias Netsplit.Explore.Graph
 
-  @mail [Swoosh.Mailer, Bamboo.Mailer, :gen_smtp_client]
-  @http [Req, Finch, HTTPoison, HTTPoison.Base, Tesla, Mint.HTTP, :httpc, :hackney, :ibrowse]
-  @sockets [:ssh_connection, :ssh_sftp, :ftp, :eldap]
+  @mail_modules [Swoosh.Mailer, Bamboo.Mailer, :gen_smtp_client]
+  @http_modules [
+    Req,
+    Finch,
+    HTTPoison,
+    HTTPoison.Base,
+    Tesla,
+    Mint.HTTP,
+    :httpc,
+    :hackney,
+    :ibrowse
+  ]
+  @socket_modules [:ssh_connection, :ssh_sftp, :ftp, :eldap]
   @unsafe_functions [
     {"a socket",
      Map.new([:gen_tcp, :gen_udp, :gen_sctp, :ssl, :socket], &{&1, [:send, :sendto, :sendmsg]})},
@@ -23,23 +34,25 @@ defmodule Netsplit.Explore.Effects do
      }}
   ]
 
-  @spec of(Graph.function_name()) :: String.t() | nil
-  def of(function) do
+  @spec unsafe_reason(Graph.function_name()) :: String.t() | nil
+  def unsafe_reason(function) do
     function
     |> Graph.reachable(&outside_resource/1)
     |> Enum.sort_by(&{elem(&1, 0), &1})
     |> Enum.find_value(
-      &(outside_resource(&1) && "it can reach #{outside_resource(&1)} (#{name(&1)})")
+      &(outside_resource(&1) && "it can reach #{outside_resource(&1)} (#{format_graph_node(&1)})")
     )
   end
 
-  defp outside_resource(node) when elem(node, 0) in [:call, :module] and elem(node, 1) in @mail,
-    do: "mail"
+  defp outside_resource(node)
+       when elem(node, 0) in [:call, :module] and elem(node, 1) in @mail_modules,
+       do: "mail"
 
-  defp outside_resource(node) when elem(node, 0) in [:call, :module] and elem(node, 1) in @http,
-    do: "an HTTP client"
+  defp outside_resource(node)
+       when elem(node, 0) in [:call, :module] and elem(node, 1) in @http_modules,
+       do: "an HTTP client"
 
-  defp outside_resource({:call, module, _}) when module in @sockets, do: "a socket"
+  defp outside_resource({:call, module, _}) when module in @socket_modules, do: "a socket"
 
   defp outside_resource({:call, module, name}),
     do:
@@ -49,6 +62,6 @@ defmodule Netsplit.Explore.Effects do
 
   defp outside_resource(_node), do: nil
 
-  defp name({:call, module, name}), do: "#{inspect(module)}.#{name}"
-  defp name({:module, module}), do: inspect(module)
+  defp format_graph_node({:call, module, name}), do: "#{inspect(module)}.#{name}"
+  defp format_graph_node({:module, module}), do: inspect(module)
 end

@@ -15,14 +15,15 @@ defmodule Netsplit.Explore.Fenced do
   Runs a trial, and fails it if the fence blocks something. The fence is open for functions named
   by `--explore-with`.
   """
-  @spec trial(Candidates.t(), (() -> Trial.t())) :: Trial.t()
-  def trial(%{does: does, name: name}, run) do
+  @spec run_trial(Candidates.t(), (() -> Trial.t())) :: Trial.t()
+  def run_trial(%{does: does, name: name}, run) do
     # Before opening the fence, wait for the delayed effects of earlier calls.
     earlier =
-      if :added in does and names(:recent) -- names(:quiet) != [], do: await_late_effects()
+      if :added in does and tracked_functions(:recent) -- tracked_functions(:quiet) != [],
+        do: await_late_effects()
 
     passes? = :added in does and earlier == nil
-    unless :added in does, do: add(:recent, [name])
+    unless :added in does, do: track_functions(:recent, [name])
     set_mode(if passes?, do: :passing, else: :fenced)
     trial = run.()
 
@@ -38,7 +39,7 @@ defmodule Netsplit.Explore.Fenced do
   def await_late_effects do
     Process.sleep(@late_effect_wait_ms)
     why = take_blocked_reason()
-    if why == nil, do: add(:quiet, names(:recent))
+    if why == nil, do: track_functions(:quiet, tracked_functions(:recent))
     why
   end
 
@@ -71,8 +72,10 @@ defmodule Netsplit.Explore.Fenced do
 
   # Returns function names: `:recent` were called since the last restart, and `:quiet` had no
   # delayed effect.
-  defp names(kind), do: Process.get({__MODULE__, kind}, [])
-  defp add(kind, more), do: Process.put({__MODULE__, kind}, Enum.uniq(names(kind) ++ more))
+  defp tracked_functions(kind), do: Process.get({__MODULE__, kind}, [])
+
+  defp track_functions(kind, more),
+    do: Process.put({__MODULE__, kind}, Enum.uniq(tracked_functions(kind) ++ more))
 
   defp take_blocked_reason do
     List.first(

@@ -5,11 +5,11 @@ defmodule Netsplit.Explore.LateEffects do
 
   alias Netsplit.Explore.{Fenced, World}
 
-  @doc "Removes the calls with such delayed effects from the plan."
-  @spec clear(World.t()) :: World.t()
-  def clear(%{plan: plan, cleared: plan} = world), do: world
+  @doc "Removes from the plan each call that the fence blocks, at once or after a delay."
+  @spec drop_blocked_calls(World.t()) :: World.t()
+  def drop_blocked_calls(%{plan: plan, cleared: plan} = world), do: world
 
-  def clear(%{plan: plan} = world) do
+  def drop_blocked_calls(%{plan: plan} = world) do
     in_turn = Enum.sort_by(plan, &(&1.role == :remove))
     world = World.restart_and_reapply(%{world | plan: []})
 

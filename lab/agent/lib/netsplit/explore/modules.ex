@@ -21,26 +21,35 @@ defmodule Netsplit.Explore.Modules do
           framework?: boolean
         }
 
-  @handlers [:handle_call, :handle_cast, :handle_info, :handle_continue]
-  @frameworks [Ecto.Repo, Mix.Task, Plug, Phoenix.Socket, Phoenix.Presence, Nebulex.Cache]
+  @message_callbacks [:handle_call, :handle_cast, :handle_info, :handle_continue]
+  @framework_behaviours [
+    Ecto.Repo,
+    Mix.Task,
+    Plug,
+    Phoenix.Socket,
+    Phoenix.Presence,
+    Nebulex.Cache
+  ]
 
   @doc "The user's modules."
-  @spec own() :: [module]
-  def own,
+  @spec user_modules() :: [module]
+  def user_modules,
     do:
-      memoize(:own, fn -> files() |> Map.keys() |> Enum.filter(&Places.own?/1) |> Enum.sort() end)
+      memoize(:own, fn ->
+        beam_files() |> Map.keys() |> Enum.filter(&Places.user_module?/1) |> Enum.sort()
+      end)
 
-  @doc "The name of the application that has a module. It is nil for OTP and Elixir."
+  @doc "Returns the name of the module's application, or nil for a module of OTP or Elixir."
   @spec application(term) :: String.t() | nil
   def application(module),
-    do: with(file when file != nil <- files()[module], do: Enum.at(Path.split(file), -3))
+    do: with(file when file != nil <- beam_files()[module], do: Enum.at(Path.split(file), -3))
 
   @doc "The modules of an application, by the names of the functions that they export."
   @spec modules_by_export(String.t() | nil) :: %{atom => [{module, arity}]}
   def modules_by_export(name) do
     memoize({:exporting, name}, fn ->
       exports =
-        for {module, file} <- files(),
+        for {module, file} <- beam_files(),
             application(module) == name,
             {:ok, {_, [exports: exports]}} = :beam_lib.chunks(File.read!(file), [:exports]),
             {function, arity} <- exports,
@@ -53,9 +62,13 @@ defmodule Netsplit.Explore.Modules do
   @spec get(module) :: t
   def get(module) do
     memoize({:module, module}, fn ->
-      file = Map.fetch!(files(), module)
-      key = {Cache.stamp([file]), __MODULE__.module_info(:md5), Compiled.module_info(:md5)}
-      Cache.fetch("#{module}.explore", key, fn -> read(File.read!(file)) end)
+      file = Map.fetch!(beam_files(), module)
+
+      key =
+        {Cache.files_fingerprint([file]), __MODULE__.module_info(:md5),
+         Compiled.module_info(:md5)}
+
+      Cache.fetch("#{module}.explore", key, fn -> read_beam(File.read!(file)) end)
     end)
   end
 
@@ -66,7 +79,7 @@ defmodule Netsplit.Explore.Modules do
          do: tap(compute.(), &Process.put({__MODULE__, key}, &1))
   end
 
-  defp files do
+  defp beam_files do
     memoize(:files, fn ->
       for path <- Enum.map(:code.get_path(), &to_string/1),
           Path.basename(path) == "ebin" and Netsplit.Files.real(path) != path,
@@ -78,7 +91,7 @@ defmodule Netsplit.Explore.Modules do
     end)
   end
 
-  defp read(beam) do
+  defp read_beam(beam) do
     {:ok, {_, chunks}} = :beam_lib.chunks(beam, [:exports, :imports, :attributes])
     %{exports: exports, imports: imports, attributes: attributes} = Map.new(chunks)
     forms = with {:ok, forms} <- Rewrite.forms(beam), do: forms, else: (_ -> [])
@@ -104,8 +117,9 @@ defmodule Netsplit.Explore.Modules do
       functions: Map.new(if forms == [], do: unread, else: read),
       handlers:
         for(
-          %{name: name, head: {[message | _], _}, uses: uses} when name in @handlers <- clauses,
-          do: {name, tag(message), uses}
+          %{name: name, head: {[message | _], _}, uses: uses} when name in @message_callbacks <-
+            clauses,
+          do: {name, message_tag(message), uses}
         ),
       heads:
         clauses
@@ -121,7 +135,8 @@ defmodule Netsplit.Explore.Modules do
       behaviours: behaviours,
       framework?:
         Netsplit.Record.Modules.web?(%{exports: exports}) or
-          List.keymember?(imports, Plug.Conn, 0) or Enum.any?(behaviours, &(&1 in @frameworks))
+          List.keymember?(imports, Plug.Conn, 0) or
+          Enum.any?(behaviours, &(&1 in @framework_behaviours))
     }
   end
 
@@ -140,8 +155,8 @@ defmodule Netsplit.Explore.Modules do
 
   defp default_arity_entry(_form), do: []
 
-  defp tag({:atom, _, atom}), do: atom
-  defp tag({:tuple, _, [first | _]}), do: tag(first)
-  defp tag({:match, _, left, right}), do: tag(left) || tag(right)
-  defp tag(_pattern), do: nil
+  defp message_tag({:atom, _, atom}), do: atom
+  defp message_tag({:tuple, _, [first | _]}), do: message_tag(first)
+  defp message_tag({:match, _, left, right}), do: message_tag(left) || message_tag(right)
+  defp message_tag(_pattern), do: nil
 end

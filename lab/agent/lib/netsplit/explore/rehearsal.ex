@@ -24,7 +24,7 @@ defmodule Netsplit.Explore.Rehearsal do
   @spec run([Candidates.t()], [map], boolean) :: map
   def run(candidates, preferred, deploy?) do
     world = World.new(preferred, deploy?)
-    if Netsplit.Fence.boot_has_needs?(), do: Fenced.learn_idle_access()
+    if Netsplit.Fence.boot_accessed_outside?(), do: Fenced.learn_idle_access()
     world = Enum.reduce(candidates, world, &try_candidate/2)
 
     # Retry the dropped candidates: a call may depend on one that was tried after it.
@@ -39,7 +39,7 @@ defmodule Netsplit.Explore.Rehearsal do
       |> recheck_no_ops()
       |> retry_with_later_results()
       |> drop_crashing_calls()
-      |> LateEffects.clear()
+      |> LateEffects.drop_blocked_calls()
 
     %{
       calls:
@@ -47,15 +47,16 @@ defmodule Netsplit.Explore.Rehearsal do
           Results.order_for_drill(world.plan),
           &Map.take(&1, [:role, :text, :name, :arguments, :key, :from])
         ),
-      wrote: Enum.any?(world.plan, &wrote?(&1, deploy?)),
+      wrote: Enum.any?(world.plan, &counts_as_write?(&1, deploy?)),
       keys: min(@max_keys, div(World.max_processes(), max(spawned_count(world.plan), 1))),
       dropped: for({name, reason} <- Enum.sort(world.dropped), do: %{name: name, reason: reason})
     }
   end
 
-  # Whether the call counts as a write. That needs an observed effect, except for starts, for
-  # stores and databases (not observable), and in a deploy, where any message counts.
-  defp wrote?(%{role: role, seen?: seen?, candidate: %{does: does}}, deploy?),
+  # Whether the call counts as a write: a start or change whose effect was observed. No
+  # observation is needed in a deploy, or if its code starts a process or uses a store or
+  # database.
+  defp counts_as_write?(%{role: role, seen?: seen?, candidate: %{does: does}}, deploy?),
     do:
       role in [:start, :change] and
         (seen? or deploy? or Enum.any?([:starts, :stores, :queries], &(&1 in does)))
@@ -102,7 +103,7 @@ defmodule Netsplit.Explore.Rehearsal do
   end
 
   defp try_candidate(%{mfa: {module, name, _}} = candidate, world) do
-    {variants, known} = Variants.of(candidate, world)
+    {variants, known} = Variants.for_candidate(candidate, world)
 
     part? =
       Enum.any?(
@@ -129,12 +130,12 @@ defmodule Netsplit.Explore.Rehearsal do
             # Give up after one crash if a planned call already calls this function, with valid
             # arguments.
             over? = rank(call) == 0 or kind == :harmful or (part? and kind == :crashed)
-            {if(over?, do: :halt, else: :cont), {better(best, call), world}}
+            {if(over?, do: :halt, else: :cont), {better_call(best, call), world}}
         end
       end)
 
     case drop_reason(best, world) do
-      nil -> keep(best, world)
+      nil -> keep_unless_redundant(best, world)
       reason -> %{world | dropped: Map.put_new(world.dropped, candidate.name, reason)}
     end
   end
@@ -145,12 +146,16 @@ defmodule Netsplit.Explore.Rehearsal do
   defp promising?(%{key: key, from: from}, %{role: :read, outcome: :ok} = best, known),
     do: key in known and {key, from} != {best.key, best.from}
 
-  # Try a new kind of key only after a failure: a rejected start would just start a duplicate.
+  # Try a new kind of key only after a crash or exception. If a start only returned an error, a
+  # new key would start a duplicate.
   defp promising?(%{key: key}, best, known), do: rank(best) == 3 or key in [best.key | known]
 
-  defp better(nil, call), do: call
-  defp better(%{role: :read, outcome: :ok} = best, %{spawned: spawned}) when spawned > 0, do: best
-  defp better(best, call), do: Enum.min_by([best, call], &rank/1)
+  defp better_call(nil, call), do: call
+
+  defp better_call(%{role: :read, outcome: :ok} = best, %{spawned: spawned}) when spawned > 0,
+    do: best
+
+  defp better_call(best, call), do: Enum.min_by([best, call], &rank/1)
 
   # Lower is better. `:ok` alone is not the best rank, since a cast to a missing key returns it
   # too.
@@ -195,15 +200,18 @@ defmodule Netsplit.Explore.Rehearsal do
 
   defp spawned_count(plan), do: plan |> Enum.map(& &1.spawned) |> Enum.sum()
 
-  defp keep(%{role: :start, spawned: 0, candidate: %{does: does, name: name}} = call, world) do
+  defp keep_unless_redundant(
+         %{role: :start, spawned: 0, candidate: %{does: does, name: name}} = call,
+         world
+       ) do
     if :starts in does and Enum.any?(world.plan, &(&1.spawned > 0)),
       do: put_in(world.dropped[name], "it starts nothing new"),
-      else: append(call, world)
+      else: append_to_plan(call, world)
   end
 
-  defp keep(call, world), do: append(call, world)
+  defp keep_unless_redundant(call, world), do: append_to_plan(call, world)
 
-  defp append(call, world) do
+  defp append_to_plan(call, world) do
     # Only one consumer of a result can be a start, because it rebinds `started` for the calls
     # below.
     call =

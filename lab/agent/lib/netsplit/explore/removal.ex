@@ -11,8 +11,9 @@ defmodule Netsplit.Explore.Removal do
   repeats. `:keyed` means that only the key's own data is removed. A name like `delete` (`named?`)
   counts only if repeating the call has no effect.
   """
-  @spec of([Trial.t()], keyed?: boolean, named?: boolean) :: :keyed | :shared | :restart | nil
-  def of([first | _] = trials, keyed?: keyed?, named?: named?) do
+  @spec classify([Trial.t()], keyed?: boolean, named?: boolean) ::
+          :keyed | :shared | :restart | nil
+  def classify([first | _] = trials, keyed?: keyed?, named?: named?) do
     {firsts, repeats} = Enum.split(trials, 2)
     each? = fn holds? -> length(firsts) == 2 and Enum.all?(firsts, holds?) end
     # Normally require both trials, since a timer may have caused the effect in one.

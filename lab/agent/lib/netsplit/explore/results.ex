@@ -1,28 +1,28 @@
 defmodule Netsplit.Explore.Results do
   @moduledoc """
-  Passes what one call returned to others, as `started`. A call's `from` names the function whose
-  result it takes.
+  Passes one call's result to later calls, in the variable `started`. A call's `from` names the
+  function whose result it uses.
   """
 
   @doc """
   Returns expressions that may identify the entity in these results, as two lists: those to try
   before a generated key, and those to try after it.
   """
-  @spec keys([term]) :: {[String.t()], [String.t()]}
-  def keys([same, same | _]), do: {[], []}
+  @spec key_expressions([term]) :: {[String.t()], [String.t()]}
+  def key_expressions([same, same | _]), do: {[], []}
   # Try a pid last, because it goes stale when the process moves.
-  def keys([one, _ | _]) when is_pid(one), do: {[], ["started"]}
+  def key_expressions([one, _ | _]) when is_pid(one), do: {[], ["started"]}
 
-  def keys([one, _ | _]) when is_map(one),
+  def key_expressions([one, _ | _]) when is_map(one),
     do: {for(field <- Enum.take(id_fields(one), 2), do: "started.#{field}"), ["started"]}
 
-  def keys([one, _ | _]) when not is_tuple(one), do: {["started"], []}
-  def keys(_values), do: {[], []}
+  def key_expressions([one, _ | _]) when not is_tuple(one), do: {["started"], []}
+  def key_expressions(_values), do: {[], []}
 
   @doc "Whether each result has a distinct id, as when every call stores a new record."
   @spec distinct_ids?([term]) :: boolean
   def distinct_ids?(values) do
-    identities = Enum.map(values, &identity/1)
+    identities = Enum.map(values, &entity_id/1)
     length(values) > 1 and nil not in identities and identities == Enum.uniq(identities)
   end
 
@@ -46,12 +46,12 @@ defmodule Netsplit.Explore.Results do
     Enum.flat_map(calls, &[&1 | dependents_in_order(&1.name, plan)])
   end
 
-  defp identity(id) when is_binary(id) or is_integer(id) or is_reference(id), do: id
+  defp entity_id(id) when is_binary(id) or is_integer(id) or is_reference(id), do: id
 
-  defp identity(map) when is_map(map),
+  defp entity_id(map) when is_map(map),
     do: if(id_fields(map) != [], do: Map.take(map, id_fields(map)))
 
-  defp identity(_other), do: nil
+  defp entity_id(_other), do: nil
 
   defp id_fields(map) do
     fields =

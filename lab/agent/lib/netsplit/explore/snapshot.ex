@@ -1,5 +1,7 @@
 defmodule Netsplit.Explore.Snapshot do
-  @moduledoc "Reads the application's processes and tables on all nodes of a rehearsal."
+  @moduledoc """
+  Reads the application's processes and ETS tables on all nodes, to detect a call's effects.
+  """
 
   alias Netsplit.Drill.{Libraries, Places, Processes, Reports, State}
 
@@ -16,7 +18,7 @@ defmodule Netsplit.Explore.Snapshot do
         }
 
   @max_hashed_rows 1_000
-  @timeout 200
+  @get_state_timeout_ms 200
 
   @spec take() :: t
   def take do
@@ -37,16 +39,21 @@ defmodule Netsplit.Explore.Snapshot do
   @spec local() :: t
   def local do
     Agent.start(fn -> %{modules: %{}, sizes: %{}} end, name: __MODULE__)
-    Agent.get_and_update(__MODULE__, &read/1, :infinity)
+    Agent.get_and_update(__MODULE__, &read_local/1, :infinity)
   end
 
-  defp read(known) do
+  defp read_local(known) do
     {processes, modules} = Processes.list(known.modules)
-    own = for {pid, module} <- processes, Places.own?(module), into: %{}, do: {pid, module}
-    servers = State.of(Map.keys(own))
+
+    own =
+      for {pid, module} <- processes, Places.user_module?(module), into: %{}, do: {pid, module}
+
+    servers = State.read_states(Map.keys(own))
 
     sizes =
-      Map.new(servers, fn {pid, _} = server -> {server, known.sizes[server] || size(pid)} end)
+      Map.new(servers, fn {pid, _} = server ->
+        {server, known.sizes[server] || state_size(pid)}
+      end)
 
     tables = for table <- :ets.all(), is_map_key(own, :ets.info(table, :owner)), do: table
 
@@ -75,8 +82,8 @@ defmodule Netsplit.Explore.Snapshot do
      }, %{modules: modules, sizes: sizes}}
   end
 
-  defp size(pid) do
-    count_elements(:sys.get_state(pid, @timeout))
+  defp state_size(pid) do
+    count_elements(:sys.get_state(pid, @get_state_timeout_ms))
   catch
     :exit, _busy_or_gone -> nil
   end

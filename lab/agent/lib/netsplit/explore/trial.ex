@@ -14,7 +14,7 @@ defmodule Netsplit.Explore.Trial do
           ms: non_neg_integer
         }
 
-  @timeout 2_000
+  @call_timeout_ms 2_000
   # Time for the messages that a call triggers to be handled.
   @settle_ms 8
   # Maximum time for a registry to replicate a new name to the other node.
@@ -24,18 +24,18 @@ defmodule Netsplit.Explore.Trial do
   def run(text, binding, node) do
     began = System.monotonic_time(:millisecond)
     before = Snapshot.take()
-    result = Evaluation.run(fn -> evaluate(text, binding, node) end, @timeout)
+    result = Evaluation.run(fn -> evaluate(text, binding, node) end, @call_timeout_ms)
     # This snapshot is a barrier: reading a server's state waits for its queued messages.
     Snapshot.take()
     Process.sleep(@settle_ms)
     now = Snapshot.take()
     ended = System.monotonic_time(:millisecond)
-    await_names(now, ended + @registry_sync_ms)
+    await_registry_sync(now, ended + @registry_sync_ms)
 
     %{
-      outcome: outcome(result, crash(now.crashes -- before.crashes, node)),
-      value: with({:ok, value} <- result, do: Calls.unwrap(value)),
-      changed: changes(before, now),
+      outcome: outcome(result, describe_crash(now.crashes -- before.crashes, node)),
+      value: with({:ok, value} <- result, do: Calls.unwrap_start_result(value)),
+      changed: changed_fields(before, now),
       spawned: length(now.processes -- before.processes),
       ended: length(before.processes -- now.processes),
       shrank?: shrank?(before.sizes, now.sizes),
@@ -48,7 +48,7 @@ defmodule Netsplit.Explore.Trial do
   def idle_changes(ms) do
     before = Snapshot.take()
     Process.sleep(ms)
-    changes(before, Snapshot.take())
+    changed_fields(before, Snapshot.take())
   end
 
   defp evaluate(text, binding, node) when node == node(),
@@ -58,7 +58,7 @@ defmodule Netsplit.Explore.Trial do
     do: elem(:erpc.call(node, Code, :eval_string, [text, binding]), 0)
 
   # Waits until all nodes see the same names. After one timeout it never waits again.
-  defp await_names(%{names: names}, deadline) do
+  defp await_registry_sync(%{names: names}, deadline) do
     cond do
       length(Enum.uniq(names)) == 1 or Process.get(:registries_differ) == true ->
         :ok
@@ -68,13 +68,13 @@ defmodule Netsplit.Explore.Trial do
 
       true ->
         Process.sleep(40)
-        await_names(Snapshot.take(), deadline)
+        await_registry_sync(Snapshot.take(), deadline)
     end
   end
 
-  defp crash([], _caller), do: nil
-  defp crash([{caller, {_count, module}} | _], caller), do: module
-  defp crash([{_peer, {_count, module}} | _], _caller), do: "#{module} on another node"
+  defp describe_crash([], _caller), do: nil
+  defp describe_crash([{caller, {_count, module}} | _], caller), do: module
+  defp describe_crash([{_peer, {_count, module}} | _], _caller), do: "#{module} on another node"
 
   # Compares the total size, so that data moved between servers does not count as removed.
   defp shrank?(before, now),
@@ -84,7 +84,7 @@ defmodule Netsplit.Explore.Trial do
     do: {:crashed, "with made-up arguments it crashes #{crash}"}
 
   defp outcome(:timeout, nil),
-    do: {:crashed, "it does not return within #{div(@timeout, 1_000)} s"}
+    do: {:crashed, "it does not return within #{div(@call_timeout_ms, 1_000)} s"}
 
   defp outcome({:error, why}, nil), do: {:raised, "it fails with #{why}"}
 
@@ -103,7 +103,7 @@ defmodule Netsplit.Explore.Trial do
     end
   end
 
-  defp changes(before, now) do
+  defp changed_fields(before, now) do
     for {{owner, what}, fields} <- now.states,
         earlier = before.states[{owner, what}],
         %{field: field} <- (fields -- earlier) ++ (earlier -- fields),

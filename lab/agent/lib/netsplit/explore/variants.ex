@@ -1,26 +1,32 @@
 defmodule Netsplit.Explore.Variants do
-  @moduledoc "Orders the lists of arguments for a candidate, from the keys and results of the calls before it."
+  @moduledoc """
+  Ranks the argument lists to try for a function, using the keys and results of earlier calls.
+  """
 
   alias Netsplit.Explore.{Arguments, Candidates, Results, World}
 
-  @max_sources 3
+  @max_result_sources 3
 
-  @doc "The lists of arguments to try, and the keys that have identified something so far."
-  @spec of(Candidates.t(), World.t()) :: {[map], [String.t()]}
-  def of(%{mfa: mfa} = candidate, %{plan: plan} = world) do
+  @doc """
+  Returns `{variants, keys}`: the argument lists to try, most likely first, and the key
+  expressions that earlier calls used with effect or returned.
+  """
+  @spec for_candidate(Candidates.t(), World.t()) :: {[map], [String.t()]}
+  def for_candidate(%{mfa: mfa} = candidate, %{plan: plan} = world) do
     given = for %{key: key, seen?: true, from: nil} when key != nil <- plan, uniq: true, do: key
 
     sources =
-      for %{offers?: true} = call <- Enum.reverse(plan), Results.keys(call.values) != {[], []} do
+      for %{offers?: true} = call <- Enum.reverse(plan),
+          Results.key_expressions(call.values) != {[], []} do
         {call, Candidates.related?(candidate, call.candidate)}
       end
 
-    sources = sources |> Enum.sort_by(&(not elem(&1, 1))) |> Enum.take(@max_sources)
+    sources = sources |> Enum.sort_by(&(not elem(&1, 1))) |> Enum.take(@max_result_sources)
 
     with_keys = fn source, given ->
-      {early, late} = if source, do: Results.keys(source.values), else: {[], []}
+      {early, late} = if source, do: Results.key_expressions(source.values), else: {[], []}
 
-      for {arguments, key} <- Arguments.of(mfa, early ++ given ++ late) do
+      for {arguments, key} <- Arguments.generate(mfa, early ++ given ++ late) do
         from = if Enum.any?(arguments, &(&1 =~ ~r/\bstarted\b/)), do: source && source.name
         %{arguments: arguments, key: key, from: from}
       end

@@ -50,7 +50,7 @@ defmodule Netsplit.Explore.World do
   @spec run_call(call, t, integer, integer, node) :: Trial.t()
   def run_call(%{text: text, from: from, candidate: candidate}, world, key, i, node) do
     binding = [key: key, i: i, started: world.started[from][key]]
-    trial = Fenced.trial(candidate, fn -> Trial.run(text, binding, node) end)
+    trial = Fenced.run_trial(candidate, fn -> Trial.run(text, binding, node) end)
 
     # Ignore fields that unrelated earlier calls changed: their timers may still be changing them.
     echoes =
@@ -91,7 +91,8 @@ defmodule Netsplit.Explore.World do
   end
 
   @doc """
-  Runs the calls for both keys. Returns the state and the first call with one of the `failures`.
+  Runs the calls for both keys. Returns the new state, and `{call, reason}` for the first call
+  whose outcome is in `failures`, or nil.
   """
   @spec replay([call], t, integer, node, [atom]) :: {t, {call, String.t()} | nil}
   def replay(calls, world, i, node, failures \\ [:crashed]) do

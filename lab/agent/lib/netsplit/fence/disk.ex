@@ -4,8 +4,7 @@ defmodule Netsplit.Fence.Disk do
   diverts that path into the copy.
 
   Later reads are diverted too, and the `journal` file preserves this across restarts. The write
-  is reported as blocked, unless a boot, DETS or Mnesia makes it or made the first write to that
-  path.
+  is reported as blocked, except on paths that a boot, DETS or Mnesia has written.
   """
 
   alias Netsplit.{Fence, Files}
@@ -36,8 +35,8 @@ defmodule Netsplit.Fence.Disk do
   @devices ~w(/dev/null /dev/zero /dev/tty /dev/stdout /dev/stderr)
   @max_links 40
 
-  @spec functions() :: [atom]
-  def functions, do: Map.keys(@path_access)
+  @spec intercepted_functions() :: [atom]
+  def intercepted_functions, do: Map.keys(@path_access)
 
   @doc """
   Creates the table of diverted paths. The caller owns it, so it must live as long as the VM.
@@ -45,7 +44,7 @@ defmodule Netsplit.Fence.Disk do
   @spec start(%{writable: [Path.t()], journal: Path.t()}) :: term
   def start(%{writable: writable, journal: journal}) do
     :ets.new(__MODULE__, [:named_table, :public, read_concurrency: true])
-    :persistent_term.put(__MODULE__, {Enum.map(writable, &resolve(&1, true)), journal})
+    :persistent_term.put(__MODULE__, {Enum.map(writable, &resolve_path(&1, true)), journal})
 
     with {:ok, entries} <- :prim_file.read_file(journal) do
       for <<size::32, encoded::binary-size(size) <- entries>> do
@@ -58,7 +57,7 @@ defmodule Netsplit.Fence.Disk do
 
   @spec call(:prim_file, atom, [term]) :: term
   def call(:prim_file, name, arguments) do
-    uses = if reads?(name, arguments), do: [:read], else: @path_access[name]
+    uses = if read_only_open?(name, arguments), do: [:read], else: @path_access[name]
     {paths, rest} = Enum.split(arguments, length(uses))
     led = for {use, path} <- Enum.zip(uses, paths), do: route_path(use, path, name)
     result = apply(:prim_file, name, led ++ rest)
@@ -68,25 +67,27 @@ defmodule Netsplit.Fence.Disk do
       else: result
   end
 
-  defp reads?(:open, [_, modes]), do: not Enum.any?([:write, :append, :exclusive], &(&1 in modes))
-  defp reads?(_name, _arguments), do: false
+  defp read_only_open?(:open, [_, modes]),
+    do: not Enum.any?([:write, :append, :exclusive], &(&1 in modes))
+
+  defp read_only_open?(_name, _arguments), do: false
 
   defp route_path(:text, name, _function), do: name
 
   defp route_path(use, name, _function) when use in [:read, :read_name] do
     with true <- :ets.info(__MODULE__, :size) > 0,
-         path when path != nil <- resolve(name, use == :read),
+         path when path != nil <- resolve_path(name, use == :read),
          true <- diverted?(path),
-         do: copy(path),
+         do: path_in_copy(path),
          else: (_ -> name)
   end
 
   defp route_path(use, name, function) do
     {writable, _} = :persistent_term.get(__MODULE__)
-    path = resolve(name, use == :write)
+    path = resolve_path(name, use == :write)
 
     cond do
-      path == nil or text(name) in @devices or Files.within?(path, writable) -> name
+      path == nil or path_to_string(name) in @devices or Files.within?(path, writable) -> name
       function == :make_dir and not diverted?(path) and Copy.stat(path) != nil -> name
       true -> divert(path, function) || name
     end
@@ -100,10 +101,12 @@ defmodule Netsplit.Fence.Disk do
     if expected? or not Fence.permitted?(target) do
       # Do not report these: a new directory holds no data, and DETS deletes a file before
       # creating it.
-      empty? = function == :make_dir or (function == :delete and Copy.stat(copy(path)) == nil)
+      empty? =
+        function == :make_dir or (function == :delete and Copy.stat(path_in_copy(path)) == nil)
+
       unless expected? or empty?, do: Fence.block(target)
 
-      tap(copy(path), fn _ ->
+      tap(path_in_copy(path), fn _ ->
         if known != [{path, expected?}], do: record_diversion({path, expected?})
       end)
     else
@@ -125,7 +128,7 @@ defmodule Netsplit.Fence.Disk do
   defp dets_or_mnesia?(path) do
     case {Process.get(:"$initial_call"), :application.get_env(:mnesia, :dir)} do
       {{:dets, _, _}, _} -> true
-      {_, {:ok, directory}} -> Files.within?(path, List.wrap(resolve(directory, true)))
+      {_, {:ok, directory}} -> Files.within?(path, List.wrap(resolve_path(directory, true)))
       _ -> false
     end
   end
@@ -144,7 +147,7 @@ defmodule Netsplit.Fence.Disk do
   defp diverted?("/"), do: false
   defp diverted?(path), do: :ets.member(__MODULE__, path) or diverted?(Path.dirname(path))
 
-  defp copy(path) do
+  defp path_in_copy(path) do
     Copy.fetch(path)
     Files.layout().tree <> path
   end
@@ -154,7 +157,7 @@ defmodule Netsplit.Fence.Disk do
     {writable, _} = :persistent_term.get(__MODULE__)
 
     with true <- :ets.info(__MODULE__, :size) > 0,
-         path when path != nil <- resolve(name, true),
+         path when path != nil <- resolve_path(name, true),
          false <- Files.within?(path, writable) do
       others =
         for folder <- [path, Files.layout().tree <> path],
@@ -162,7 +165,9 @@ defmodule Netsplit.Fence.Disk do
             entry <- entries,
             do: entry
 
-      exists? = &(Copy.stat(route_path(:read_name, Path.join(path, text(&1)), function)) != nil)
+      exists? =
+        &(Copy.stat(route_path(:read_name, Path.join(path, path_to_string(&1)), function)) != nil)
+
       {:ok, Enum.filter(Enum.uniq(names ++ others), exists?)}
     else
       _ -> result
@@ -173,37 +178,52 @@ defmodule Netsplit.Fence.Disk do
 
   # Returns the absolute path with symlinks resolved (the last only if `follow?`), or nil if
   # `name` is not a file name.
-  defp resolve(name, follow?) do
-    with text when is_binary(text) and text != "" <- text(name),
+  defp resolve_path(name, follow?) do
+    with text when is_binary(text) and text != "" <- path_to_string(name),
          {:ok, directory} <- :prim_file.get_cwd() do
-      walk("/", tl(Path.split(Path.absname(text, text(directory)))), follow?, @max_links)
+      resolve_segments(
+        "/",
+        tl(Path.split(Path.absname(text, path_to_string(directory)))),
+        follow?,
+        @max_links
+      )
     else
       _ -> nil
     end
   end
 
-  defp walk(at, [], _follow?, _links), do: at
-  defp walk(at, ["." | names], follow?, links), do: walk(at, names, follow?, links)
-  defp walk(at, [".." | names], follow?, links), do: walk(Path.dirname(at), names, follow?, links)
-  defp walk(at, [name], false, _links), do: Path.join(at, name)
+  defp resolve_segments(at, [], _follow?, _links), do: at
 
-  defp walk(at, [name | names], follow?, links) do
+  defp resolve_segments(at, ["." | names], follow?, links),
+    do: resolve_segments(at, names, follow?, links)
+
+  defp resolve_segments(at, [".." | names], follow?, links),
+    do: resolve_segments(Path.dirname(at), names, follow?, links)
+
+  defp resolve_segments(at, [name], false, _links), do: Path.join(at, name)
+
+  defp resolve_segments(at, [name | names], follow?, links) do
     next = Path.join(at, name)
-    stored = if diverted?(next), do: copy(next), else: next
+    stored = if diverted?(next), do: path_in_copy(next), else: next
 
     case links > 0 and :prim_file.read_link_all(stored) do
       {:ok, link} ->
-        walk("/", tl(Path.split(Path.absname(text(link), at))) ++ names, follow?, links - 1)
+        resolve_segments(
+          "/",
+          tl(Path.split(Path.absname(path_to_string(link), at))) ++ names,
+          follow?,
+          links - 1
+        )
 
       _ ->
-        walk(next, names, follow?, links)
+        resolve_segments(next, names, follow?, links)
     end
   end
 
-  defp text(name) when is_binary(name), do: name
+  defp path_to_string(name) when is_binary(name), do: name
 
-  defp text(name) when is_list(name) or is_atom(name),
+  defp path_to_string(name) when is_list(name) or is_atom(name),
     do: :unicode.characters_to_binary(:filename.flatten(name))
 
-  defp text(_other), do: nil
+  defp path_to_string(_other), do: nil
 end

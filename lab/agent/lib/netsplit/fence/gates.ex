@@ -1,6 +1,7 @@
 defmodule Netsplit.Fence.Gates do
   @moduledoc """
-  Routes all calls of the VM's primitives for programs, sockets and files through the fence.
+  Routes the program, socket and file primitives listed below through the fence, except in agent
+  modules that are already loaded.
 
   Most primitives are in NIF modules, which cannot be replaced. So each calling module's import
   table is redirected here, at installation or when it is loaded. That includes `:erlang`, which
@@ -17,7 +18,7 @@ defmodule Netsplit.Fence.Gates do
     {Network, :inet_gethost_native, ~w(gethostbyname)a},
     {Network, :prim_inet, ~w(connect async_connect connectx sendto sendmsg send sendfile)a},
     {Network, :prim_socket, ~w(connect sendto sendmsg sendmmsg send sendv sendfile)a},
-    {Disk, :prim_file, Disk.functions()}
+    {Disk, :prim_file, Disk.intercepted_functions()}
   ]
 
   links =
@@ -33,7 +34,7 @@ defmodule Netsplit.Fence.Gates do
     end
 
   @import_redirects links
-  @primitives for {_, module, _} <- gates, uniq: true, do: Atom.to_string(module)
+  @primitive_module_names for {_, module, _} <- gates, uniq: true, do: Atom.to_string(module)
 
   @spec install() :: :ok
   def install do
@@ -71,7 +72,7 @@ defmodule Netsplit.Fence.Gates do
     do: :erts_internal.prepare_loading(module, relink_primitives(beam))
 
   defp relink_primitives(beam) do
-    with true <- is_binary(beam) and :binary.match(beam, @primitives) != :nomatch,
+    with true <- is_binary(beam) and :binary.match(beam, @primitive_module_names) != :nomatch,
          {:ok, {_, [imports: imports]}} <- :beam_lib.chunks(beam, [:imports]),
          true <- :lists.any(&is_map_key(@import_redirects, &1), imports) do
       Rewrite.relink(beam, @import_redirects)

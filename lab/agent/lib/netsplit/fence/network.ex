@@ -40,7 +40,7 @@ defmodule Netsplit.Fence.Network do
   @doc "Returns the fence target for each address of the server."
   @spec targets(%{host: String.t(), port: non_neg_integer}) :: [Fence.target()]
   def targets(server),
-    do: for(address <- addresses(server), do: "connect to " <> elem(describe(address), 0))
+    do: for(address <- addresses(server), do: "connect to " <> elem(describe_address(address), 0))
 
   defp addresses(%{host: path, port: 0}), do: [{:local, path}]
 
@@ -60,7 +60,7 @@ defmodule Netsplit.Fence.Network do
   end
 
   defp admit?(socket, name, address) do
-    {place, local?} = describe(address)
+    {place, local?} = describe_address(address)
     datagram? = name in [:sendto, :sendmsg]
     verdict = Fence.admit(if(datagram?, do: "send to ", else: "connect to ") <> place, local?)
 
@@ -85,18 +85,22 @@ defmodule Netsplit.Fence.Network do
 
   defp destinations(_module, _name, _arguments), do: []
 
-  defp describe(%{path: path}), do: describe({:local, path})
-  defp describe(%{addr: ip, port: port}), do: describe({ip, port})
-  defp describe({:local, path}), do: {inspect(IO.chardata_to_string(path)), true}
-  defp describe({family, {_, _} = address}) when is_atom(family), do: describe(address)
-  defp describe({ip, port}) when ip in [:loopback, :any], do: describe({{127, 0, 0, 1}, port})
+  defp describe_address(%{path: path}), do: describe_address({:local, path})
+  defp describe_address(%{addr: ip, port: port}), do: describe_address({ip, port})
+  defp describe_address({:local, path}), do: {inspect(IO.chardata_to_string(path)), true}
 
-  defp describe({ip, port}) when tuple_size(ip) in [4, 8] do
+  defp describe_address({family, {_, _} = address}) when is_atom(family),
+    do: describe_address(address)
+
+  defp describe_address({ip, port}) when ip in [:loopback, :any],
+    do: describe_address({{127, 0, 0, 1}, port})
+
+  defp describe_address({ip, port}) when tuple_size(ip) in [4, 8] do
     host = if tuple_size(ip) == 4, do: "#{:inet.ntoa(ip)}", else: "[#{:inet.ntoa(ip)}]"
     {"#{host}:#{port}", local?(ip)}
   end
 
-  defp describe(address), do: {inspect(address), false}
+  defp describe_address(address), do: {inspect(address), false}
 
   defp local?({127, _, _, _}), do: true
   defp local?({0, 0, 0, 0}), do: true

@@ -11,7 +11,7 @@ defmodule Netsplit.Fence.Programs do
   @doc "Checks a port operation. If blocked, returns the error reason for `:erlang` to raise."
   @spec call(:erts_internal, :open_port | :port_command, [term]) :: term
   def call(:erts_internal, :open_port, [name, settings]) do
-    case if(harmless?(name), do: :permitted, else: Fence.admit("run #{program(name)}", true)) do
+    case if(harmless?(name), do: :permitted, else: Fence.admit("run #{program_name(name)}", true)) do
       :refused -> :eacces
       :permitted -> :erts_internal.open_port(name, settings)
       :boot -> track_boot_port(:erts_internal.open_port(name, settings), name)
@@ -28,27 +28,31 @@ defmodule Netsplit.Fence.Programs do
     do: receive(do: ({^reply, result} -> track_boot_port(result, name)))
 
   defp track_boot_port(port, name) do
-    if is_port(port), do: Fence.track_boot_socket(port, "send to the program #{program(name)}")
+    if is_port(port),
+      do: Fence.track_boot_socket(port, "send to the program #{program_name(name)}")
+
     port
   end
 
   defp harmless?({:fd, _, _}), do: true
 
   defp harmless?({kind, name}) do
-    (kind != :spawn_executable and text(name) in @harmless_drivers) or
+    (kind != :spawn_executable and name_to_string(name) in @harmless_drivers) or
       Process.info(self(), :registered_name) == {:registered_name, :inet_gethost_native} or
       match?({:inet_gethost_native, _, _}, Process.get(:"$initial_call"))
   end
 
   defp harmless?(_name), do: false
 
-  defp program({:spawn_executable, file}), do: Netsplit.Files.real(text(file))
+  defp program_name({:spawn_executable, file}), do: Netsplit.Files.real(name_to_string(file))
   # Keep only the program name, because the arguments may contain a secret.
-  defp program({_, command}), do: Enum.find(String.split(text(command)), &(not (&1 =~ "=")))
-  defp program(name), do: text(name)
+  defp program_name({_, command}),
+    do: Enum.find(String.split(name_to_string(command)), &(not (&1 =~ "=")))
 
-  defp text(name) when is_list(name), do: List.to_string(name)
-  defp text(name) when is_binary(name), do: name
-  defp text(name) when is_atom(name), do: Atom.to_string(name)
-  defp text(name), do: inspect(name)
+  defp program_name(name), do: name_to_string(name)
+
+  defp name_to_string(name) when is_list(name), do: List.to_string(name)
+  defp name_to_string(name) when is_binary(name), do: name
+  defp name_to_string(name) when is_atom(name), do: Atom.to_string(name)
+  defp name_to_string(name), do: inspect(name)
 end

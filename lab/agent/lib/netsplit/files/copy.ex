@@ -15,34 +15,34 @@ defmodule Netsplit.Files.Copy do
   def forget, do: :ets.delete_all_objects(__MODULE__)
 
   # Returns the path to copy from, or nil if the file was copied in advance.
-  defp source(path) do
+  defp source_path(path) do
     cond do
       within?(path, layout().lazy) -> layout().mirror <> path
       within?(path, layout().roots) -> nil
-      exported?(path) -> layout().exported <> path
+      in_old_version_export?(path) -> layout().exported <> path
       true -> path
     end
   end
 
   # Whether the export of an old version has a file at this path, or a since-deleted directory.
-  defp exported?(path) do
+  defp in_old_version_export?(path) do
     case layout()[:exported] && stat(layout().exported <> path) do
       %{type: :directory} -> stat(path) == nil
       other -> other != nil
     end
   end
 
-  @doc "Copies a file or creates a directory, once. Returns its real path after links."
+  @doc "Copies a file or creates a directory, once. Returns its real path with symlinks resolved."
   @spec fetch(Path.t()) :: Path.t()
   def fetch(path) do
-    if path == "/" or source(path) == nil do
+    if path == "/" or source_path(path) == nil do
       path
     else
       path = Path.join(fetch(Path.dirname(path)), Path.basename(path))
 
       case :ets.lookup(__MODULE__, path) do
         [{_, known}] -> known
-        [] -> remember(path, copy(path, source(path), layout().tree <> path))
+        [] -> record_copied(path, copy(path, source_path(path), layout().tree <> path))
       end
     end
   end
@@ -51,9 +51,9 @@ defmodule Netsplit.Files.Copy do
   Marks a path as copied before the node restarted, so that a deleted file does not reappear.
   """
   @spec mark_fetched(Path.t()) :: Path.t()
-  def mark_fetched(path), do: remember(path, path)
+  def mark_fetched(path), do: record_copied(path, path)
 
-  defp remember(path, resolved) do
+  defp record_copied(path, resolved) do
     :ets.insert(__MODULE__, {path, resolved})
     resolved
   end
@@ -67,7 +67,7 @@ defmodule Netsplit.Files.Copy do
         linked = real(Path.expand(IO.chardata_to_string(link), Path.dirname(path)))
         :prim_file.make_symlink(layout().tree <> linked, target)
         # Mark the path first, so that a symlink cycle terminates.
-        remember(path, path)
+        record_copied(path, path)
         fetch(linked)
 
       {%{type: :directory}, nil} ->
@@ -97,12 +97,12 @@ defmodule Netsplit.Files.Copy do
     end
   end
 
-  @doc "Fetches what a directory holds, unless that is large and outside the project."
+  @doc "Copies a directory's entries, unless the directory is large and outside the project."
   @spec fetch_entries(Path.t()) :: term
   def fetch_entries(path) do
     directory = fetch(path)
 
-    with source when is_binary(source) <- source(directory),
+    with source when is_binary(source) <- source_path(directory),
          {:ok, names} <- :prim_file.list_dir(source) do
       if source == directory and large?(source, names),
         do: Netsplit.Control.emit(:left_out, directory),

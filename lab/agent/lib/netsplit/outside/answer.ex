@@ -24,8 +24,8 @@ defmodule Netsplit.Outside.Answer do
   @doc """
   Returns the ids of the objects a call created, except ids in `given`, the text of its arguments.
   """
-  @spec ids(term, String.t()) :: [String.t()]
-  def ids(answer, given), do: elem(map_ids(answer, given, []), 1)
+  @spec created_ids(term, String.t()) :: [String.t()]
+  def created_ids(answer, given), do: elem(map_ids(answer, given, []), 1)
 
   @doc "Returns the result with different ids, as a second creating call would get."
   @spec with_new_ids(term, String.t()) :: term
@@ -68,7 +68,7 @@ defmodule Netsplit.Outside.Answer do
       else: {id, ids}
   end
 
-  @doc "Whether the text of some arguments has this id."
+  @doc "Whether `text`, a call's printed arguments, contains the id as a whole word."
   @spec mentions_id?(String.t(), String.t()) :: boolean
   def mentions_id?(text, id), do: id in String.split(text, ~r/[^\w-]+/)
 

@@ -45,8 +45,8 @@ defmodule Netsplit.Outside.Provider do
   # The target of these verbs is not compared: a leftover file or value is harmless.
   @store_verbs ~w(put upload store save write)
   @prepositions ~w(for by from of with to)
-  @formats ~w(json xml php aspx asmx cgi)
-  @methods ~w(get head options post put patch delete)
+  @url_extensions ~w(json xml php aspx asmx cgi)
+  @http_methods ~w(get head options post put patch delete)
 
   @doc "Whether a call creates what an earlier one looked for, as `create_user` after `find_user`."
   @spec creates_looked_up?(meaning, [String.t()]) :: boolean
@@ -59,7 +59,9 @@ defmodule Netsplit.Outside.Provider do
   @spec unknown_name?(atom, [term]) :: boolean
   def unknown_name?(function, arguments) do
     name = Atom.to_string(function)
-    request(String.trim_trailing(name, "!"), arguments) == nil and kind(words(name), nil) == nil
+
+    as_http_request(String.trim_trailing(name, "!"), arguments) == nil and
+      effect_kind(name_words(name), nil) == nil
   end
 
   @doc """
@@ -68,25 +70,25 @@ defmodule Netsplit.Outside.Provider do
   """
   @spec of_call(module, atom, [term], :never | :once | nil) :: meaning
   def of_call(mock, function, arguments, counts \\ nil) do
-    case {by_name(mock, function, arguments), counts} do
+    case {classify_by_name(mock, function, arguments), counts} do
       {meaning, :never} -> %{meaning | kind: :reads, arguments: "", undoes: nil}
       {%{kind: :creates} = meaning, :once} -> %{meaning | kind: :sets}
       {meaning, _} -> meaning
     end
   end
 
-  defp by_name(mock, function, arguments) do
+  defp classify_by_name(mock, function, arguments) do
     name = Atom.to_string(function)
 
-    case request(String.trim_trailing(name, "!"), arguments) do
+    case as_http_request(String.trim_trailing(name, "!"), arguments) do
       {method, url} ->
         of_request(method, URI.parse(url), arguments, Enum.reject(arguments, &headers?/1))
 
       nil ->
-        words = words(name)
-        kind = if name =~ "?" or arguments == [], do: :reads, else: kind(words)
+        words = name_words(name)
+        kind = if name =~ "?" or arguments == [], do: :reads, else: effect_kind(words)
         name = Exception.format_mfa(mock, function, length(arguments))
-        meaning(kind, name, words, Enum.take(arguments, 1), arguments, arguments)
+        build_meaning(kind, name, words, Enum.take(arguments, 1), arguments, arguments)
     end
   end
 
@@ -112,20 +114,21 @@ defmodule Netsplit.Outside.Provider do
           :sets
 
         true ->
-          kind(words(operation(last)))
+          effect_kind(name_words(operation_name(last)))
       end
 
     name = "#{method} #{uri.host}/#{Enum.map_join(route(uri.path), "/", &(&1 || ":id"))}"
     parts = uri.path |> route() |> Enum.reject(&is_nil/1)
     parts = Enum.take(parts, if(List.last(parts) == "search", do: -2, else: -1))
-    words = [String.downcase(method) | Enum.flat_map(parts, &words/1)]
-    meaning(kind, name, words, [uri.path], all, [uri.path | content])
+    words = [String.downcase(method) | Enum.flat_map(parts, &name_words/1)]
+    build_meaning(kind, name, words, [uri.path], all, [uri.path | content])
   end
 
   # Extracts the operation from segments such as `messages.json`, `x:predict` and
   # `chat.postMessage`.
-  defp operation(segment) do
-    segment |> String.split([":", "."]) |> Enum.reject(&(&1 in @formats)) |> List.last() || ""
+  defp operation_name(segment) do
+    segment |> String.split([":", "."]) |> Enum.reject(&(&1 in @url_extensions)) |> List.last() ||
+      ""
   end
 
   defp webhook?(uri), do: "#{uri.host}#{uri.path}" =~ "hook"
@@ -138,34 +141,44 @@ defmodule Netsplit.Outside.Provider do
   defp id?(part),
     do: byte_size(part) > 24 or (part =~ ~r/[\d@]/ and not (part =~ ~r/^(v|oauth)\d\w{0,6}$/))
 
-  defp meaning(kind, name, words, target, all, content) do
+  defp build_meaning(kind, name, words, target, all, content) do
     {kind, arguments} =
       case {kind, kind == :creates && idempotency_key(all)} do
-        {:creates, nil} -> {:creates, text(content)}
-        {:creates, key} -> {:sets, "idempotency key " <> text([key])}
-        {:sets, _} -> {:sets, if(List.first(words) in @store_verbs, do: "", else: text(target))}
-        {:reads, _} -> {:reads, ""}
+        {:creates, nil} ->
+          {:creates, print_arguments(content)}
+
+        {:creates, key} ->
+          {:sets, "idempotency key " <> print_arguments([key])}
+
+        {:sets, _} ->
+          {:sets, if(List.first(words) in @store_verbs, do: "", else: print_arguments(target))}
+
+        {:reads, _} ->
+          {:reads, ""}
       end
 
     nouns = Enum.take_while(words, &(&1 not in @prepositions)) -- (@read_verbs ++ @create_verbs)
     nouns = Enum.map(nouns, &String.trim_trailing(&1, "s"))
-    undoes = if kind != :reads and Enum.any?(words, &(&1 in @undo_verbs)), do: text(content)
+
+    undoes =
+      if kind != :reads and Enum.any?(words, &(&1 in @undo_verbs)), do: print_arguments(content)
+
     %{kind: kind, name: name, arguments: arguments, nouns: nouns, undoes: undoes}
   end
 
-  defp words(name),
+  defp name_words(name),
     do:
       name
       |> String.replace(~r/([a-z])([A-Z])/, "\\1_\\2")
       |> String.downcase()
       |> String.split(~r/[^a-z0-9]+/, trim: true)
 
-  defp kind(words, default \\ :creates)
-  defp kind([], default), do: default
-  defp kind(["complete"], _default), do: :reads
-  defp kind([_, "or", "create" | _], _default), do: :sets
+  defp effect_kind(words, default \\ :creates)
+  defp effect_kind([], default), do: default
+  defp effect_kind(["complete"], _default), do: :reads
+  defp effect_kind([_, "or", "create" | _], _default), do: :sets
 
-  defp kind([verb | _] = words, default) do
+  defp effect_kind([verb | _] = words, default) do
     noun = words |> Enum.take_while(&(&1 not in @prepositions)) |> List.last()
 
     cond do
@@ -180,21 +193,21 @@ defmodule Netsplit.Outside.Provider do
   end
 
   # A mock of an HTTP client: `post(url, body)`, `request(:post, url)`, `call(%{method: :post})`.
-  defp request(name, [url | _]) when name in @methods and is_binary(url),
+  defp as_http_request(name, [url | _]) when name in @http_methods and is_binary(url),
     do: if(url =~ "/", do: {String.upcase(name), url})
 
-  defp request(_name, [method, url | _]) when is_atom(method) and is_binary(url),
-    do: if("#{method}" in @methods, do: {String.upcase("#{method}"), url})
+  defp as_http_request(_name, [method, url | _]) when is_atom(method) and is_binary(url),
+    do: if("#{method}" in @http_methods, do: {String.upcase("#{method}"), url})
 
-  defp request(_name, [%{method: method} = request | _])
+  defp as_http_request(_name, [%{method: method} = request | _])
        when is_atom(method) or is_binary(method) do
     url = Map.get(request, :url) || Map.get(request, :path)
 
-    if String.downcase("#{method}") in @methods and (is_binary(url) or is_struct(url, URI)),
+    if String.downcase("#{method}") in @http_methods and (is_binary(url) or is_struct(url, URI)),
       do: {String.upcase("#{method}"), to_string(url)}
   end
 
-  defp request(_name, _arguments), do: nil
+  defp as_http_request(_name, _arguments), do: nil
 
   defp headers?(argument), do: match?([{name, _} | _] when is_binary(name), argument)
 
@@ -214,7 +227,7 @@ defmodule Netsplit.Outside.Provider do
   defp idempotency_key(_leaf), do: nil
 
   # Prints Ecto structs as `{schema, id}`, so that the text does not depend on what was loaded.
-  defp text(terms) do
+  defp print_arguments(terms) do
     terms
     |> Netsplit.Replay.map_structs(&{Map.get(&1, :__struct__), Map.get(&1, :id)})
     |> Enum.map_join(", ", &inspect(&1, limit: 200, custom_options: [sort_maps: true]))

@@ -20,7 +20,8 @@ defmodule Netsplit.Race.Covered do
   @spec among(%{ids: [String.t()]}) :: [String.t()]
   def among(%{ids: ids}), do: Enum.filter(ids, &Pause.get({:covered, &1}))
 
-  # A task or server that works for the call cannot see its transaction, so it counts unchecked.
+  # Only the call's own process is checked. Its tasks and servers cannot see the transaction, so
+  # they always count.
   defp counts_as_in_transaction? do
     Process.get(:netsplit_root) == nil or Enum.any?(Pause.get(:repos, []), &in_transaction?/1)
   end

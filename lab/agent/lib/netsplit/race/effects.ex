@@ -8,7 +8,7 @@ defmodule Netsplit.Race.Effects do
   alias Netsplit.Outside.{Answer, Provider}
   alias Netsplit.Race.{Pause, Stubs}
 
-  @mox [__dispatch__: 4, caller_pids: 0, ok_or_remote: 1, defmock: 2, validate_mock!: 1]
+  @mox_functions [__dispatch__: 4, caller_pids: 0, ok_or_remote: 1, defmock: 2, validate_mock!: 1]
 
   @doc """
   Wraps the mailers, Mox, `Req.Test` and Oban. Returns the libraries that could not be wrapped.
@@ -16,7 +16,7 @@ defmodule Netsplit.Race.Effects do
   @spec watch(map) :: [map]
   def watch(_) do
     libraries = [
-      {Mox, @mox, :mox},
+      {Mox, @mox_functions, :mox},
       {Req.Test, [call: 2, __fetch_plug__: 1], :request},
       {Oban.Config, [get_engine: 1], :engine}
     ]
@@ -28,7 +28,7 @@ defmodule Netsplit.Race.Effects do
   @doc "Collects this schedule's effect rows from all `nodes`, and the calls that had no stub."
   @spec collect(%{nodes: [String.t()]}) :: %{rows: [map], unanswered: [String.t()]}
   def collect(%{nodes: nodes}) do
-    all = noted(Enum.map(nodes, &String.to_atom/1))
+    all = entries_on_nodes(Enum.map(nodes, &String.to_atom/1))
     once = for {:sets, row} <- all, uniq: true, do: row
 
     %{
@@ -37,7 +37,7 @@ defmodule Netsplit.Race.Effects do
     }
   end
 
-  defp noted(nodes), do: Enum.flat_map(nodes, &:erpc.call(&1, __MODULE__, :noted, []))
+  defp entries_on_nodes(nodes), do: Enum.flat_map(nodes, &:erpc.call(&1, __MODULE__, :noted, []))
 
   defp created_rows(all),
     do: for({:creates, row} <- all, do: row) -- for({:undone, row} <- all, do: row)
@@ -50,7 +50,7 @@ defmodule Netsplit.Race.Effects do
         do: entry
   end
 
-  defp note(kind, what),
+  defp record_entry(kind, what),
     do: Pause.put_in_run({__MODULE__, Pause.count(__MODULE__, 1)}, {kind, what})
 
   @doc "Whether the other side of the race has not made this request yet. If so, records it."
@@ -60,33 +60,37 @@ defmodule Netsplit.Race.Effects do
 
     first? =
       not Enum.any?(
-        noted([node() | Node.list()]),
+        entries_on_nodes([node() | Node.list()]),
         &match?({:asked, {^hash, by}} when by != side, &1)
       )
 
-    if first?, do: note(:asked, {hash, side})
+    if first?, do: record_entry(:asked, {hash, side})
     first?
   end
 
   @doc """
   Records that the named mock or fake had no result. The scenario stops after this schedule.
   """
-  @spec note_unanswered(String.t()) :: true
-  def note_unanswered(name), do: note(:unanswered, name)
+  @spec record_missing_stub(String.t()) :: true
+  def record_missing_stub(name), do: record_entry(:unanswered, name)
 
-  @doc "The call that this process works for, if its effects are compared."
-  @spec side() :: :a | :b | nil
-  def side do
+  @doc """
+  Returns which racing call this process belongs to. Returns nil if neither, or if this run does
+  not compare external effects.
+  """
+  @spec tracked_side() :: :a | :b | nil
+  def tracked_side do
     side = Pause.side()
     if side in [:a, :b] and Pause.get_in_run(:has_effects), do: side
   end
 
-  defp step(store, label, table),
+  defp pause_before_effect(store, label, table),
     do: Pause.pause(fn -> %{store: store, effect: :write, label: label, target: table} end)
 
   @doc false
   @spec engine(atom, list, function) :: module
-  def engine(_name, [conf], original), do: if(side(), do: conf.engine, else: original.(conf))
+  def engine(_name, [conf], original),
+    do: if(tracked_side(), do: conf.engine, else: original.(conf))
 
   @doc false
   @spec mail(atom, list, function) :: term
@@ -95,12 +99,16 @@ defmodule Netsplit.Race.Effects do
     table = Outside.mail_table()
 
     Outside.track_nesting(fn outermost? ->
-      counts? = outermost? and side() != nil
-      if counts?, do: step(:mail, "send mail", table)
+      counts? = outermost? and tracked_side() != nil
+      if counts?, do: pause_before_effect(:mail, "send mail", table)
       answer = apply(original, arguments)
 
       if counts? and not Answer.refusal?(answer),
-        do: Enum.each(Outside.mails(arguments), &note(:creates, %{table: table, row: &1}))
+        do:
+          Enum.each(
+            Outside.mail_rows(arguments),
+            &record_entry(:creates, %{table: table, row: &1})
+          )
 
       answer
     end)
@@ -130,11 +138,11 @@ defmodule Netsplit.Race.Effects do
   @doc false
   @spec mox(atom, list, function) :: term
   def mox(:__dispatch__, arguments, original) do
-    if side = side(),
+    if side = tracked_side(),
       do:
         call_provider(
           side,
-          Outside.call(arguments),
+          Outside.describe_mock_call(arguments),
           fn -> apply(original, arguments) end,
           {& &1, & &1}
         ),
@@ -150,11 +158,11 @@ defmodule Netsplit.Race.Effects do
   def request(:call, [conn, _name] = arguments, original) do
     ask = fn -> apply(original, arguments) end
 
-    if side = side(),
+    if side = tracked_side(),
       do:
         call_provider(
           side,
-          Outside.request(arguments),
+          Outside.describe_request(arguments),
           ask,
           {&Outside.response/1, &Outside.respond(conn, &1)}
         ),
@@ -179,8 +187,8 @@ defmodule Netsplit.Race.Effects do
   def track_call(side, %{meaning: meaning} = crossing, plain, ask) do
     Outside.track_nesting(fn outermost? ->
       counts? = outermost? and meaning.kind != :reads
-      table = Outside.table(crossing)
-      if counts?, do: step(:provider, meaning.name, table)
+      table = Outside.effect_table(crossing)
+      if counts?, do: pause_before_effect(:provider, meaning.name, table)
       answer = ask.()
       row = %{table: table, row: %{arguments: meaning.arguments}}
       if outermost?, do: record_effect(side, meaning, row, plain.(answer))
@@ -193,7 +201,11 @@ defmodule Netsplit.Race.Effects do
   # existed at each empty lookup, and do not count a second create of it.
   defp record_effect(side, %{kind: :reads, nouns: nouns}, _row, answer) do
     if Answer.empty?(answer),
-      do: remember({:sought, side}, {nouns, created_rows(noted([node() | Node.list()]))})
+      do:
+        push_run_list(
+          {:sought, side},
+          {nouns, created_rows(entries_on_nodes([node() | Node.list()]))}
+        )
   end
 
   defp record_effect(side, meaning, row, answer) do
@@ -206,29 +218,33 @@ defmodule Netsplit.Race.Effects do
     end
 
     cond do
-      Answer.refusal?(answer) or Enum.any?(remembered({:sought, side}), found?) ->
+      Answer.refusal?(answer) or Enum.any?(get_run_list({:sought, side}), found?) ->
         :ok
 
       # This call cancels something that the same side created, so neither counts.
-      made = Enum.find(remembered({:made, side}), undone?) ->
-        note(:undone, elem(made, 1))
+      made = Enum.find(get_run_list({:made, side}), undone?) ->
+        record_entry(:undone, elem(made, 1))
 
       true ->
         if meaning.kind == :creates,
-          do: remember({:made, side}, {Answer.ids(answer, meaning.arguments), row})
+          do: push_run_list({:made, side}, {Answer.created_ids(answer, meaning.arguments), row})
 
-        note(meaning.kind, row)
+        record_entry(meaning.kind, row)
     end
   end
 
-  defp remembered(key), do: Pause.get_in_run({__MODULE__, key}, [])
-  defp remember(key, item), do: Pause.put_in_run({__MODULE__, key}, [item | remembered(key)])
+  defp get_run_list(key), do: Pause.get_in_run({__MODULE__, key}, [])
+
+  defp push_run_list(key, item),
+    do: Pause.put_in_run({__MODULE__, key}, [item | get_run_list(key)])
 
   @spec replay(Outside.outcome(), :a | :b, Provider.meaning()) :: term
   def replay({:returned, value}, side, meaning), do: with_side_ids(value, side, meaning)
-  def replay({kind, reason}, _side, _meaning), do: :erlang.raise(kind, reason, stack())
 
-  defp stack, do: elem(Process.info(self(), :current_stacktrace), 1)
+  def replay({kind, reason}, _side, _meaning),
+    do: :erlang.raise(kind, reason, current_stacktrace())
+
+  defp current_stacktrace, do: elem(Process.info(self(), :current_stacktrace), 1)
 
   # Side `b` always gets the new ids, whichever runs first, so ids are the same in every schedule.
   defp with_side_ids(value, :b, %{kind: :creates, arguments: given}),
@@ -243,7 +259,7 @@ defmodule Netsplit.Race.Effects do
   catch
     :error, reason ->
       if Outside.unstubbed?(reason) or no_clause?(reason, __STACKTRACE__),
-        do: note_unanswered(name)
+        do: record_missing_stub(name)
 
       :erlang.raise(:error, reason, __STACKTRACE__)
   end

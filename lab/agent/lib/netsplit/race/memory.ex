@@ -1,39 +1,45 @@
 defmodule Netsplit.Race.Memory do
   @moduledoc """
-  Reads the in-memory state left by the processes that worked for a call: their own state, and the
-  servers, ETS tables, caches and persistent terms they wrote to.
+  Reads the in-memory state left by the servers and tasks involved in a racing call: their own
+  state, and the servers, ETS tables, caches and persistent terms they wrote to.
   """
 
   alias Netsplit.Race.{Pause, Term}
 
-  @timeout 500
+  @get_state_timeout_ms 500
   @max_bytes 1_000_000
 
-  @doc "Records the calling process, which runs a statement, if it is a server."
+  @doc """
+  Records the calling process as a store to read, if it is a server. Called when it runs SQL.
+  """
   @spec note_reader() :: term
   def note_reader do
     with {_, :init, 1} <- Process.get(:"$initial_call") do
       case Process.info(self(), :registered_name) do
-        {_, []} -> note({:server, self()})
-        {_, name} -> note({:server, name})
+        {_, []} -> record_store({:server, self()})
+        {_, name} -> record_store({:server, name})
       end
     end
   end
 
   @doc "Records the target of an operation that may write."
   @spec note_write(module, [term]) :: term
-  def note_write(module, [name | _]) when module in [Agent, GenServer], do: note({:server, name})
-  def note_write(module, [name | _]) when module in [:ets, Cachex], do: note({:ets, name})
+  def note_write(module, [name | _]) when module in [Agent, GenServer],
+    do: record_store({:server, name})
+
+  def note_write(module, [name | _]) when module in [:ets, Cachex], do: record_store({:ets, name})
 
   def note_write(module, [name | _]) when module in [:persistent_term, ConCache],
-    do: note({module, name})
+    do: record_store({module, name})
 
   def note_write(_module, _arguments), do: nil
 
-  defp note(store),
+  defp record_store(store),
     do: Process.get(:netsplit_root) || Pause.put_in_run({__MODULE__, store}, true)
 
-  @doc "The contents of the recorded stores of each node, in the form of `observe`."
+  @doc """
+  Returns the contents of each node's recorded stores, encoded like a race's `observe` result.
+  """
   @spec observe(map) :: [map]
   def observe(%{nodes: nodes}),
     do: for(node <- nodes, do: :erpc.call(String.to_atom(node), __MODULE__, :contents, []))
@@ -49,15 +55,15 @@ defmodule Netsplit.Race.Memory do
   end
 
   defp encode_store(store) do
-    value = read(store)
+    value = read_store(store)
     if :erlang.external_size(value) <= @max_bytes, do: [Term.encode(value)], else: []
   catch
     # The process has exited, or the table is private.
     _, _ -> []
   end
 
-  defp read({:server, name}), do: :sys.get_state(name, @timeout)
-  defp read({:ets, table}), do: MapSet.new(:ets.tab2list(table))
-  defp read({:persistent_term, key}), do: :persistent_term.get(key)
-  defp read({ConCache, name}), do: read({:ets, apply(ConCache, :ets, [name])})
+  defp read_store({:server, name}), do: :sys.get_state(name, @get_state_timeout_ms)
+  defp read_store({:ets, table}), do: MapSet.new(:ets.tab2list(table))
+  defp read_store({:persistent_term, key}), do: :persistent_term.get(key)
+  defp read_store({ConCache, name}), do: read_store({:ets, apply(ConCache, :ets, [name])})
 end

@@ -8,9 +8,11 @@ defmodule Netsplit.Race.Retry do
   alias Netsplit.Race.Pause
 
   @doc "Adjusts the job argument of `perform/1` for a retry. Returns other arguments unchanged."
-  @spec argument(mfa, term) :: term
-  def argument({worker, :perform, 1}, %{__struct__: Oban.Job} = job), do: attempt(worker, job)
-  def argument(_function, value), do: value
+  @spec adjust_job_argument(mfa, term) :: term
+  def adjust_job_argument({worker, :perform, 1}, %{__struct__: Oban.Job} = job),
+    do: prepare_job_attempt(worker, job)
+
+  def adjust_job_argument(_function, value), do: value
 
   @doc """
   Wraps `Oban.Testing.perform_job`, if possible, so that jobs run through it are recognised.
@@ -31,19 +33,19 @@ defmodule Netsplit.Race.Retry do
   @doc false
   @spec perform_job(atom, list, function) :: term
   def perform_job(_name, [%{__struct__: Oban.Job} = job, options], original),
-    do: original.(attempt(Module.concat([job.worker]), job), options)
+    do: original.(prepare_job_attempt(Module.concat([job.worker]), job), options)
 
   def perform_job(_name, [worker, args, options], original) when is_atom(worker) do
     given = Map.new(Keyword.take(options, [:attempt, :max_attempts]))
-    job = attempt(worker, Map.merge(struct(Oban.Job, attempt: 1), given))
+    job = prepare_job_attempt(worker, Map.merge(struct(Oban.Job, attempt: 1), given))
     original.(worker, args, Keyword.put(options, :attempt, job.attempt))
   end
 
   def perform_job(_name, arguments, original), do: apply(original, arguments)
 
-  defp attempt(worker, job) do
+  defp prepare_job_attempt(worker, job) do
     side = Pause.side()
-    Pause.put_in_run({:job, side}, Job.attempt({worker, :perform}, [job]))
+    Pause.put_in_run({:job, side}, Job.retry_status({worker, :perform}, [job]))
 
     case Pause.get_in_run(:retry) do
       nil ->

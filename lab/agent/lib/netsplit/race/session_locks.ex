@@ -50,14 +50,14 @@ defmodule Netsplit.Race.SessionLocks do
   @spec left() :: [%{side: Pause.side(), stack: [map]}]
   def left do
     for {id, lock} <- Pause.all_in_run(__MODULE__),
-        checked_in?(lock) and [id] in holders(lock.pool),
+        checked_in?(lock) and [id] in lock_holder_pids(lock.pool),
         do: Map.take(lock, [:side, :stack])
   end
 
   # DBConnection gives the holder, an ETS table, to the process that checks the connection out.
   defp checked_in?(lock), do: :ets.info(lock.holder, :owner) != lock.owner
 
-  defp holders(pool) do
+  defp lock_holder_pids(pool) do
     apply(Postgrex, :query!, [pool, @lock_holders_sql, []]).rows
   catch
     # A pool that has stopped holds no locks.

@@ -9,7 +9,7 @@ defmodule Netsplit.Race.Statement do
   alias Netsplit.Race.Operations
 
   # Comments, strings, dollar-quoted strings, names with their schema, and punctuation.
-  @token ~S"""
+  @token_pattern ~S"""
   --[^\n]*+
   | (?<comment>/\*(?:[^*/]++|\*(?!/)|/(?!\*)|(?&comment))*+\*/)
   | [eE]'(?:[^'\\]++|\\.|'')*+'
@@ -33,7 +33,7 @@ defmodule Netsplit.Race.Statement do
     {effect, words} =
       cond do
         writes != [] -> {:write, Tuple.to_list(hd(writes))}
-        Enum.any?(tokens, &advisory?/1) -> {:lock, [verb, "advisory lock"]}
+        Enum.any?(tokens, &advisory_lock_function?/1) -> {:lock, [verb, "advisory lock"]}
         locks_rows?(tokens) -> {:lock, [verb] ++ source ++ ["FOR UPDATE"]}
         verb in ~w(SELECT WITH SHOW VALUES TABLE) -> {:read, [verb | source]}
         true -> {:message, [verb]}
@@ -81,7 +81,7 @@ defmodule Netsplit.Race.Statement do
 
   defp token_regex do
     with nil <- :persistent_term.get(__MODULE__, nil),
-         do: tap(Regex.compile!(@token, "xs"), &:persistent_term.put(__MODULE__, &1))
+         do: tap(Regex.compile!(@token_pattern, "xs"), &:persistent_term.put(__MODULE__, &1))
   end
 
   defp tables(tokens) do
@@ -143,7 +143,7 @@ defmodule Netsplit.Race.Statement do
   defp unquoted(name),
     do: name |> String.replace("\"", "") |> String.replace_prefix("public.", "")
 
-  defp advisory?(token), do: token =~ ~r/^(pg_catalog\.)?pg_(try_)?advisory_/
+  defp advisory_lock_function?(token), do: token =~ ~r/^(pg_catalog\.)?pg_(try_)?advisory_/
 
   defp locks_rows?(["for", "update" | _]), do: true
   defp locks_rows?(["for", "no", "key", "update" | _]), do: true

@@ -13,12 +13,14 @@ defmodule Netsplit.Race.Stubs do
   """
   @spec share(map) :: :ok
   def share(recorded) do
-    answers = Map.new(recorded, fn {side, call} -> {side, read(call[:answers])} end)
+    answers =
+      Map.new(recorded, fn {side, call} -> {side, read_recorded_results(call[:answers])} end)
+
     shared = %{setup: self(), answers: answers}
     call_all_nodes(Pause, :put_in_run, [__MODULE__, shared])
   end
 
-  defp read(file) do
+  defp read_recorded_results(file) do
     case file && File.read(file) do
       {:ok, bytes} -> for <<size::32, term::binary-size(size) <- bytes>>, do: term
       _ -> []
@@ -83,18 +85,21 @@ defmodule Netsplit.Race.Stubs do
   end
 
   def mox(:validate_mock!, [mock], original) do
-    if self() == shared_state().setup, do: Enum.each(test_helper_calls(), &set_up(&1, mock))
+    if self() == shared_state().setup,
+      do: Enum.each(test_helper_calls(), &replay_helper_call(&1, mock))
+
     original.(mock)
   end
 
-  defp set_up({:defmock, [mock, options]}, mock), do: apply(Mox, :defmock, [mock, options])
+  defp replay_helper_call({:defmock, [mock, options]}, mock),
+    do: apply(Mox, :defmock, [mock, options])
 
-  defp set_up({:put_env, [app, key, value | _]}, mock) do
+  defp replay_helper_call({:put_env, [app, key, value | _]}, mock) do
     if mentions_mock?(value, mock),
       do: call_all_nodes(Hooks, :put_env_for_schedule, [app, key, value])
   end
 
-  defp set_up(_call, _mock), do: :ok
+  defp replay_helper_call(_call, _mock), do: :ok
 
   defp mentions_mock?(mock, mock), do: true
 
@@ -111,11 +116,11 @@ defmodule Netsplit.Race.Stubs do
   defp test_helper_calls do
     with nil <- Pause.get({__MODULE__, :helper}) do
       files = Enum.flat_map(["", "apps/*/"], &Path.wildcard(&1 <> "test/test_helper.exs"))
-      tap(Enum.flat_map(files, &mock_lines/1), &Pause.put({__MODULE__, :helper}, &1))
+      tap(Enum.flat_map(files, &mock_setup_calls/1), &Pause.put({__MODULE__, :helper}, &1))
     end
   end
 
-  defp mock_lines(file) do
+  defp mock_setup_calls(file) do
     forms = file |> File.read!() |> Code.string_to_quoted!() |> Netsplit.Source.forms()
     aliases = Enum.filter(forms, &match?({:alias, _, _}, &1))
 

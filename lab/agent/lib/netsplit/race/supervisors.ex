@@ -2,14 +2,14 @@ defmodule Netsplit.Race.Supervisors do
   @moduledoc """
   Keeps the crashes of one schedule from counting against the restart intensity in the next.
 
-  Schedules follow each other within milliseconds. A child that crashes once in each would stop its
-  supervisor in the middle of the fourth, which no single schedule does.
+  Schedules follow each other within milliseconds, so a child that crashes once per schedule would
+  otherwise exceed the default limit of three restarts during the fourth.
   """
 
   alias Netsplit.Race.Pause
 
   # A supervisor that is starting or stopping a child does not reply.
-  @timeout 100
+  @replace_state_timeout_ms 100
 
   @doc "Makes each local supervisor's past restarts too old to count towards its restart limit."
   @spec expire_restarts() :: :ok
@@ -20,7 +20,7 @@ defmodule Netsplit.Race.Supervisors do
     # A supervisor that has not run since the last time has restarted nothing.
     for pid <- pids, Process.info(pid, :reductions) != seen[pid], supervisor?(pid) do
       try do
-        :sys.replace_state(pid, &expire/1, @timeout)
+        :sys.replace_state(pid, &expire/1, @replace_state_timeout_ms)
       catch
         :exit, _ -> :ok
       end

@@ -13,16 +13,20 @@ defmodule Netsplit.Race.Transactions do
     end
   end
 
-  @doc "Notes a callback of DBConnection that has run. `sql` is its statement, if it has one."
+  @doc """
+  Updates this process's open transactions after a DBConnection callback. `sql` is the callback's
+  statement, if any.
+  """
   @spec follow(module, term, atom, String.t() | nil) :: term
   def follow(holder, connection, callback, sql) do
     others = List.delete(Process.get(__MODULE__, []), {holder, connection})
 
     cond do
-      callback == :handle_begin or starts?(sql, ["BEGIN", "START TRANSACTION"]) ->
+      callback == :handle_begin or starts_with_keyword?(sql, ["BEGIN", "START TRANSACTION"]) ->
         Process.put(__MODULE__, others ++ [{holder, connection}])
 
-      starts?(sql, ["COMMIT", "ROLLBACK"]) and not starts?(sql, ["ROLLBACK TO"]) ->
+      starts_with_keyword?(sql, ["COMMIT", "ROLLBACK"]) and
+          not starts_with_keyword?(sql, ["ROLLBACK TO"]) ->
         Process.put(__MODULE__, others)
 
       true ->
@@ -30,9 +34,9 @@ defmodule Netsplit.Race.Transactions do
     end
   end
 
-  defp starts?(nil, _words), do: false
+  defp starts_with_keyword?(nil, _words), do: false
 
-  defp starts?(sql, words),
+  defp starts_with_keyword?(sql, words),
     do: sql |> binary_slice(0, 20) |> String.upcase(:ascii) |> String.starts_with?(words)
 
   @doc """

@@ -8,7 +8,7 @@ defmodule Netsplit.Race.UniqueJobs do
 
   @engine Oban.Engines.Basic
 
-  @doc "Returns false if the project has a version of Oban whose lock is not recognised."
+  @doc "Patches Oban to take the lock. Returns false if this Oban version cannot be patched."
   @spec enable_lock(map) :: boolean
   def enable_lock(_) do
     if Patch.exists?(Oban),

@@ -9,7 +9,7 @@ defmodule Netsplit.Race.Uses do
   alias Netsplit.Actions
   alias Netsplit.Race.{Pause, Retry}
 
-  @depth 4
+  @max_call_depth 4
   @getters ~w(get fetch fetch! get_field fetch_field fetch_field! map_get get_attribute get_data)a
 
   @typedoc """
@@ -21,20 +21,26 @@ defmodule Netsplit.Race.Uses do
   @spec loading(mfa, non_neg_integer, (() -> result)) :: result when result: term
   def loading(function, index, load) do
     Process.put(__MODULE__, {function, index})
-    Retry.argument(function, load.())
+    Retry.adjust_job_argument(function, load.())
   after
     Process.delete(__MODULE__)
   end
 
-  @doc "Puts `loading/3` around the arguments of the call with which `code` ends."
+  @doc """
+  Wraps each argument of the last call in `code` in `loading/3`. For an Ash action, wraps its
+  `Ash.get!` calls instead.
+  """
   defmacro marked(code) do
     case Actions.Source.action(code) do
-      {resource, name} -> Actions.Source.map_loads(code, &marked(&1, {resource, name, 1}, 0))
-      nil -> wrap_arguments(code, __CALLER__)
+      {resource, name} ->
+        Actions.Source.map_get_calls(code, &quote_loading(&1, {resource, name, 1}, 0))
+
+      nil ->
+        wrap_arguments(code, __CALLER__)
     end
   end
 
-  defp marked(code, function, index) do
+  defp quote_loading(code, function, index) do
     mfa = Macro.escape(function)
     quote do: Netsplit.Race.Uses.loading(unquote(mfa), unquote(index), fn -> unquote(code) end)
   end
@@ -51,10 +57,10 @@ defmodule Netsplit.Race.Uses do
     module = Macro.expand(name, env)
     arity = length(arguments)
 
-    if own?(module) and Code.ensure_loaded?(module) and
+    if user_module?(module) and Code.ensure_loaded?(module) and
          function_exported?(module, function, arity) do
       mfa = {module, function, arity}
-      {callee, meta, Enum.with_index(arguments, &marked(reloaded(&1), mfa, &2))}
+      {callee, meta, Enum.with_index(arguments, &quote_loading(quote_reload(&1), mfa, &2))}
     else
       call
     end
@@ -62,12 +68,13 @@ defmodule Netsplit.Race.Uses do
 
   defp wrap_arguments(code, _env), do: code
 
-  defp reloaded({name, _, context} = variable) when is_atom(name) and is_atom(context),
+  defp quote_reload({name, _, context} = variable) when is_atom(name) and is_atom(context),
     do: quote(do: Netsplit.Race.Retry.reloaded(unquote(variable)))
 
-  defp reloaded(code), do: code
+  defp quote_reload(code), do: code
 
-  defp own?(module), do: is_atom(module) and match?({_, true}, Pause.get({:source, module}))
+  defp user_module?(module),
+    do: is_atom(module) and match?({_, true}, Pause.get({:source, module}))
 
   @doc "Adds `:uses` and `:argument` to a step that the calling process takes to load an argument."
   @spec add(map) :: map
@@ -81,7 +88,7 @@ defmodule Netsplit.Race.Uses do
     end
   end
 
-  # A library may load in a Task.
+  # Checks the `$callers` too, since a library may run the loading query in a Task.
   defp loading_for_caller do
     Enum.find_value(Process.get(:"$callers", []), fn pid ->
       with true <- is_pid(pid) and node(pid) == node(),
@@ -97,12 +104,12 @@ defmodule Netsplit.Race.Uses do
   # found.
   @spec find_uses(mfa, non_neg_integer) :: [use]
   defp find_uses(function, index),
-    do: action_uses(function, @depth) || function_uses(function, index)
+    do: action_uses(function, @max_call_depth) || function_uses(function, index)
 
   defp action_uses({module, name, _arity}, depth) do
     with {_, _} = action <- Actions.for_function(module, name) do
       action
-      |> Actions.Places.readers()
+      |> Actions.Places.record_readers()
       |> Enum.flat_map(&reader_uses(&1, depth))
       |> Enum.uniq_by(& &1.field)
     end
@@ -124,14 +131,14 @@ defmodule Netsplit.Race.Uses do
       for {meta, _, _, _} <- Enum.take(clauses(function), 1),
           do: %{field: nil, stack: [frame(function, meta[:line])]}
 
-    Enum.uniq_by(uses_in_body(function, [index], @depth) ++ head, & &1.field)
+    Enum.uniq_by(uses_in_body(function, [index], @max_call_depth) ++ head, & &1.field)
   end
 
   defp clauses({module, name, arity}),
     do: Map.get(memoize(module, fn -> definitions(module) end), {name, arity}, [])
 
   defp definitions(module) do
-    with true <- own?(module),
+    with true <- user_module?(module),
          {_, beam, _} <- :code.get_object_code(module),
          {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} <-
            :beam_lib.chunks(beam, [:debug_info]) do
@@ -155,8 +162,8 @@ defmodule Netsplit.Race.Uses do
       |> clauses()
       |> Enum.flat_map(fn {meta, patterns, guards, body} ->
         state = %{function: function, depth: depth, line: meta[:line], variables: [], uses: []}
-        state = Enum.reduce(indexes, state, &bind(Enum.at(patterns, &1), &2))
-        uses = Enum.reverse(walk([guards, body], state).uses)
+        state = Enum.reduce(indexes, state, &bind_pattern(Enum.at(patterns, &1), &2))
+        uses = Enum.reverse(collect_uses([guards, body], state).uses)
         if delegates?(body), do: Enum.map(uses, &without_caller/1), else: uses
       end)
       |> Enum.uniq_by(& &1.field)
@@ -164,7 +171,7 @@ defmodule Netsplit.Race.Uses do
   end
 
   defp delegates?({_callee, _, arguments}) when is_list(arguments),
-    do: Enum.all?(arguments, &(variable(&1) != nil or Macro.quoted_literal?(&1)))
+    do: Enum.all?(arguments, &(variable_id(&1) != nil or Macro.quoted_literal?(&1)))
 
   defp delegates?(_body), do: false
 
@@ -173,7 +180,7 @@ defmodule Netsplit.Race.Uses do
 
   # Matches a pattern against the argument: its map keys count as used, and its variables are
   # tracked.
-  defp bind(pattern, state) do
+  defp bind_pattern(pattern, state) do
     pattern
     |> Macro.prewalker()
     |> Enum.reduce(state, fn
@@ -183,73 +190,95 @@ defmodule Netsplit.Race.Uses do
             do: (acc -> add_use(acc, key, meta))
 
       form, state ->
-        %{state | variables: List.wrap(variable(form)) ++ state.variables}
+        %{state | variables: List.wrap(variable_id(form)) ++ state.variables}
     end)
   end
 
-  defp variable({name, meta, context}) when is_atom(name) and is_atom(context),
+  defp variable_id({name, meta, context}) when is_atom(name) and is_atom(context),
     do: {name, meta[:version], meta[:counter], context}
 
-  defp variable(_form), do: nil
+  defp variable_id(_form), do: nil
 
   # Whether an expression derives from the argument. Ids do not count: a lookup by id reads fresh
   # data.
-  defp derived?({{:., _, [value, field]}, _, []}, state),
-    do: not (Atom.to_string(field) =~ ~r/(^|_)id$/) and derived?(value, state)
+  defp derived_from_argument?({{:., _, [value, field]}, _, []}, state),
+    do: not (Atom.to_string(field) =~ ~r/(^|_)id$/) and derived_from_argument?(value, state)
 
-  defp derived?({_, _, parts}, state) when is_list(parts), do: derived?(parts, state)
-  defp derived?({left, right}, state), do: derived?([left, right], state)
-  defp derived?(forms, state) when is_list(forms), do: Enum.any?(forms, &derived?(&1, state))
-  defp derived?(form, state), do: variable(form) in state.variables
+  defp derived_from_argument?({_, _, parts}, state) when is_list(parts),
+    do: derived_from_argument?(parts, state)
 
-  defp walk({operator, _, [pattern, value]}, state) when operator in [:=, :<-] do
-    state = walk(value, state)
-    if derived?(value, state), do: bind(pattern, state), else: state
+  defp derived_from_argument?({left, right}, state),
+    do: derived_from_argument?([left, right], state)
+
+  defp derived_from_argument?(forms, state) when is_list(forms),
+    do: Enum.any?(forms, &derived_from_argument?(&1, state))
+
+  defp derived_from_argument?(form, state), do: variable_id(form) in state.variables
+
+  defp collect_uses({operator, _, [pattern, value]}, state) when operator in [:=, :<-] do
+    state = collect_uses(value, state)
+    if derived_from_argument?(value, state), do: bind_pattern(pattern, state), else: state
   end
 
-  defp walk({:case, _, [value, [do: clauses]]}, state) do
-    Enum.reduce(clauses, walk(value, state), fn {:->, _, [head, body]}, state ->
-      walk([head, body], if(derived?(value, state), do: bind(head, state), else: state))
+  defp collect_uses({:case, _, [value, [do: clauses]]}, state) do
+    Enum.reduce(clauses, collect_uses(value, state), fn {:->, _, [head, body]}, state ->
+      collect_uses(
+        [head, body],
+        if(derived_from_argument?(value, state), do: bind_pattern(head, state), else: state)
+      )
     end)
   end
 
-  defp walk({{:., _, [value, field]}, meta, []}, state) when not is_atom(value) do
-    state = walk(value, state)
-    if derived?(value, state), do: add_use(state, field, meta), else: state
+  defp collect_uses({{:., _, [value, field]}, meta, []}, state) when not is_atom(value) do
+    state = collect_uses(value, state)
+    if derived_from_argument?(value, state), do: add_use(state, field, meta), else: state
   end
 
   # The first parameter of an Ash hook is the changeset that the hook was added to.
-  defp walk({{:., _, [Ash.Changeset, _]}, _, [changeset, {:fn, _, clauses} | _]}, state) do
-    Enum.reduce(clauses, walk(changeset, state), fn {:->, _, [head, body]}, state ->
-      walk(body, if(derived?(changeset, state), do: bind(Enum.take(head, 1), state), else: state))
+  defp collect_uses({{:., _, [Ash.Changeset, _]}, _, [changeset, {:fn, _, clauses} | _]}, state) do
+    Enum.reduce(clauses, collect_uses(changeset, state), fn {:->, _, [head, body]}, state ->
+      collect_uses(
+        body,
+        if(derived_from_argument?(changeset, state),
+          do: bind_pattern(Enum.take(head, 1), state),
+          else: state
+        )
+      )
     end)
   end
 
-  defp walk({{:., _, [module, name]}, meta, arguments}, state) when is_atom(module),
-    do: call(module, name, meta, arguments, walk(arguments, state))
+  defp collect_uses({{:., _, [module, name]}, meta, arguments}, state) when is_atom(module),
+    do: add_call_uses(module, name, meta, arguments, collect_uses(arguments, state))
 
-  defp walk({:super, meta, arguments}, state) when is_list(arguments) do
+  defp collect_uses({:super, meta, arguments}, state) when is_list(arguments) do
     name = with {_kind, name} <- meta[:super], do: name
-    walk({name, meta, arguments}, state)
+    collect_uses({name, meta, arguments}, state)
   end
 
-  defp walk({name, meta, arguments}, %{function: {module, _, _}} = state)
+  defp collect_uses({name, meta, arguments}, %{function: {module, _, _}} = state)
        when is_atom(name) and is_list(arguments) do
-    state = walk(arguments, state)
+    state = collect_uses(arguments, state)
     local? = clauses({module, name, length(arguments)}) != []
-    if local?, do: call(module, name, meta, arguments, state), else: state
+    if local?, do: add_call_uses(module, name, meta, arguments, state), else: state
   end
 
-  defp walk({callee, _, arguments}, state) when is_list(arguments),
-    do: walk([callee | arguments], state)
+  defp collect_uses({callee, _, arguments}, state) when is_list(arguments),
+    do: collect_uses([callee | arguments], state)
 
-  defp walk({left, right}, state), do: walk([left, right], state)
-  defp walk(forms, state) when is_list(forms), do: Enum.reduce(forms, state, &walk/2)
-  defp walk(_leaf, state), do: state
+  defp collect_uses({left, right}, state), do: collect_uses([left, right], state)
 
-  defp call(module, name, meta, arguments, state) do
+  defp collect_uses(forms, state) when is_list(forms),
+    do: Enum.reduce(forms, state, &collect_uses/2)
+
+  defp collect_uses(_leaf, state), do: state
+
+  defp add_call_uses(module, name, meta, arguments, state) do
     function = {module, name, length(arguments)}
-    indexes = for {form, index} <- Enum.with_index(arguments), derived?(form, state), do: index
+
+    indexes =
+      for {form, index} <- Enum.with_index(arguments),
+          derived_from_argument?(form, state),
+          do: index
 
     cond do
       indexes == [] ->

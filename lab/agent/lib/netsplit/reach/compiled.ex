@@ -2,7 +2,7 @@ defmodule Netsplit.Reach.Compiled do
   @moduledoc "Lists the references of each function in a compiled module, after macro expansion."
 
   # Sending a message counts as a dynamic call to the matching callback of any server.
-  @handlers %{
+  @callback_by_send_function %{
     {GenServer, :call} => {:handle_call, 3},
     {GenServer, :multi_call} => {:handle_call, 3},
     {GenServer, :cast} => {:handle_cast, 2},
@@ -23,13 +23,13 @@ defmodule Netsplit.Reach.Compiled do
     functions =
       for {name, references} <-
             Enum.group_by(references(beam, chunks), &elem(&1, 0), &elem(&1, 1)) do
-        describe(name, Enum.uniq(Enum.concat(references)), exports)
+        describe_function(name, Enum.uniq(Enum.concat(references)), exports)
       end
 
     %{
       name: inspect(module),
       path: to_string(chunks[:compile_info][:source]),
-      kind: kind(exports, chunks[:imports]),
+      kind: module_kind(exports, chunks[:imports]),
       hasBehaviour: attributes[:behaviour] != nil or attributes[:behavior] != nil,
       implements:
         with(target when target != nil <- attributes[:__impl__][:for], do: inspect(target)),
@@ -39,11 +39,11 @@ defmodule Netsplit.Reach.Compiled do
     }
   end
 
-  @doc "The calls, atoms and capitalised strings of an abstract form."
+  @doc "Returns the calls, atoms and module-like strings in an Erlang abstract form."
   @spec references(tuple) :: [tuple]
-  def references(form), do: walk(form, [])
+  def references(form), do: collect_references(form, [])
 
-  defp kind(exports, imports) do
+  defp module_kind(exports, imports) do
     cond do
       {:__routes__, 0} in exports -> :router
       {:__sockets__, 0} in exports -> :endpoint
@@ -60,7 +60,7 @@ defmodule Netsplit.Reach.Compiled do
       {:ok, forms} ->
         for {:function, _, name, _, clauses} <- forms,
             name != :__info__,
-            do: {name, walk(clauses, [])}
+            do: {name, collect_references(clauses, [])}
 
       # Without debug info, assume that each function calls everything the module imports.
       {:error, _} ->
@@ -69,7 +69,7 @@ defmodule Netsplit.Reach.Compiled do
     end
   end
 
-  defp describe(name, references, exports) do
+  defp describe_function(name, references, exports) do
     calls = for {:call, m, f} <- references, do: {m, f}
 
     {modules, atoms} =
@@ -104,56 +104,85 @@ defmodule Netsplit.Reach.Compiled do
   defp implied_callbacks({Phoenix.PubSub, f}),
     do: if(Atom.to_string(f) =~ "broadcast", do: [{:handle_info, 2}], else: [])
 
-  defp implied_callbacks(call), do: List.wrap(@handlers[call])
+  defp implied_callbacks(call), do: List.wrap(@callback_by_send_function[call])
 
-  defp walk({:call, _, {:remote, _, {:atom, _, :erlang}, {:atom, _, f}}, [m, name, rest]}, acc)
+  defp collect_references(
+         {:call, _, {:remote, _, {:atom, _, :erlang}, {:atom, _, f}}, [m, name, rest]},
+         acc
+       )
        when f in [:apply, :make_fun],
-       do: add_remote_call(m, name, nil, walk(rest, acc))
+       do: add_remote_call(m, name, nil, collect_references(rest, acc))
 
-  # `module.function` without parentheses, which is mostly the field of a map.
-  defp walk({:call, _, {:remote, _, _, {:atom, _, :no_parens_remote}}, [m, f]}, acc),
-    do: add_remote_call(m, f, 0, acc)
+  # Matches `x.name` without parentheses: usually a map field, but possibly a zero-arity call.
+  defp collect_references(
+         {:call, _, {:remote, _, _, {:atom, _, :no_parens_remote}}, [m, f]},
+         acc
+       ),
+       do: add_remote_call(m, f, 0, acc)
 
-  defp walk({:call, _, {:remote, _, m, f}, xs}, acc),
-    do: add_remote_call(m, f, length(xs), walk(xs, acc))
+  defp collect_references({:call, _, {:remote, _, m, f}, xs}, acc),
+    do: add_remote_call(m, f, length(xs), collect_references(xs, acc))
 
-  defp walk({:call, _, {:atom, _, f}, xs}, acc), do: walk(xs, [{:local, f} | acc])
-  defp walk({:fun, _, {:function, m, f, _arity}}, acc), do: add_remote_call(m, f, nil, acc)
-  defp walk({:fun, _, {:function, f, _arity}}, acc), do: [{:local, f} | acc]
+  defp collect_references({:call, _, {:atom, _, f}, xs}, acc),
+    do: collect_references(xs, [{:local, f} | acc])
 
-  defp walk({:op, _, :!, to, message}, acc),
-    do: walk([to, message], [{:call, :erlang, :send} | acc])
+  defp collect_references({:fun, _, {:function, m, f, _arity}}, acc),
+    do: add_remote_call(m, f, nil, acc)
+
+  defp collect_references({:fun, _, {:function, f, _arity}}, acc), do: [{:local, f} | acc]
+
+  defp collect_references({:op, _, :!, to, message}, acc),
+    do: collect_references([to, message], [{:call, :erlang, :send} | acc])
 
   # A module in a pattern or comparison is not a dependency, unless the pattern is its struct.
-  defp walk({:clause, _, patterns, _guards, body}, acc), do: walk(body, structs(patterns, acc))
-  defp walk({:match, _, pattern, value}, acc), do: walk(value, structs(pattern, acc))
+  defp collect_references({:clause, _, patterns, _guards, body}, acc),
+    do: collect_references(body, collect_struct_modules(patterns, acc))
 
-  defp walk({:op, _, operator, left, right}, acc) when operator in [:==, :"=:=", :"/=", :"=/="],
-    do: walk(Enum.reject([left, right], &match?({:atom, _, _}, &1)), acc)
+  defp collect_references({:match, _, pattern, value}, acc),
+    do: collect_references(value, collect_struct_modules(pattern, acc))
 
-  defp walk({:atom, _, atom}, acc), do: [{:atom, atom} | acc]
+  defp collect_references({:op, _, operator, left, right}, acc)
+       when operator in [:==, :"=:=", :"/=", :"=/="],
+       do: collect_references(Enum.reject([left, right], &match?({:atom, _, _}, &1)), acc)
+
+  defp collect_references({:atom, _, atom}, acc), do: [{:atom, atom} | acc]
 
   # Oban names a worker by a string.
-  defp walk({:string, _, [first | _] = text}, acc) when first in ?A..?Z do
+  defp collect_references({:string, _, [first | _] = text}, acc) when first in ?A..?Z do
     if Enum.all?(text, &(&1 in ?A..?Z or &1 in ?a..?z or &1 in ?0..?9 or &1 in ~c"._")),
       do: [{:text, String.replace_prefix(to_string(text), "Elixir.", "")} | acc],
       else: acc
   end
 
-  defp walk({:string, _, _text}, acc), do: acc
-  defp walk(form, acc) when is_tuple(form), do: walk(Tuple.to_list(form), acc)
-  defp walk([head | tail], acc), do: walk(tail, walk(head, acc))
-  defp walk(_leaf, acc), do: acc
+  defp collect_references({:string, _, _text}, acc), do: acc
 
-  defp structs({:map_field_exact, _, {:atom, _, :__struct__}, {:atom, _, m}}, acc),
+  defp collect_references(form, acc) when is_tuple(form),
+    do: collect_references(Tuple.to_list(form), acc)
+
+  defp collect_references([head | tail], acc),
+    do: collect_references(tail, collect_references(head, acc))
+
+  defp collect_references(_leaf, acc), do: acc
+
+  defp collect_struct_modules({:map_field_exact, _, {:atom, _, :__struct__}, {:atom, _, m}}, acc),
     do: [{:atom, m} | acc]
 
-  defp structs(form, acc) when is_tuple(form), do: structs(Tuple.to_list(form), acc)
-  defp structs([head | tail], acc), do: structs(tail, structs(head, acc))
-  defp structs(_leaf, acc), do: acc
+  defp collect_struct_modules(form, acc) when is_tuple(form),
+    do: collect_struct_modules(Tuple.to_list(form), acc)
+
+  defp collect_struct_modules([head | tail], acc),
+    do: collect_struct_modules(tail, collect_struct_modules(head, acc))
+
+  defp collect_struct_modules(_leaf, acc), do: acc
 
   defp add_remote_call({:atom, _, m}, {:atom, _, f}, _arity, acc), do: [{:call, m, f} | acc]
-  defp add_remote_call({:atom, _, m}, f, _arity, acc), do: walk(f, [{:apply, m} | acc])
-  defp add_remote_call(m, {:atom, _, f}, arity, acc), do: walk(m, [{:dynamic, f, arity} | acc])
-  defp add_remote_call(m, f, _arity, acc), do: walk([m, f], [{:dynamic, nil, nil} | acc])
+
+  defp add_remote_call({:atom, _, m}, f, _arity, acc),
+    do: collect_references(f, [{:apply, m} | acc])
+
+  defp add_remote_call(m, {:atom, _, f}, arity, acc),
+    do: collect_references(m, [{:dynamic, f, arity} | acc])
+
+  defp add_remote_call(m, f, _arity, acc),
+    do: collect_references([m, f], [{:dynamic, nil, nil} | acc])
 end

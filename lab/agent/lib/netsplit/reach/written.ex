@@ -5,10 +5,10 @@ defmodule Netsplit.Reach.Written do
   do not change, and the names that it uses, as they are written.
   """
 
-  @public ~w(def defmacro defguard defdelegate)a
-  @private ~w(defp defmacrop defguardp)a
+  @public_def_kinds ~w(def defmacro defguard defdelegate)a
+  @private_def_kinds ~w(defp defmacrop defguardp)a
   @ignored_attributes ~w(doc moduledoc typedoc spec type typep opaque callback macrocallback impl dialyzer)a
-  @requests ~w(get post put patch delete head options live live_redirect follow_redirect dispatch)a
+  @request_functions ~w(get post put patch delete head options live live_redirect follow_redirect dispatch)a
   # Browser tests can follow links to any route.
   @browser_functions ~w(visit feature)a
   @form_functions ~w(submit_form follow_trigger_action)a
@@ -18,58 +18,83 @@ defmodule Netsplit.Reach.Written do
     with true <- String.valid?(text), {:ok, code} <- Code.string_to_quoted(text) do
       found = references(code, [])
       quoted = references(for({:quote, _, block} <- Macro.prewalker(code), do: block), [])
-      %{units: units(code, "", nil), names: names(found), quoted: names(quoted), isBroken: false}
+
+      %{
+        units: split_into_units(code, "", nil),
+        names: aliases_and_imports(found),
+        quoted: aliases_and_imports(quoted),
+        isBroken: false
+      }
     else
-      _ -> %{units: [], names: names([]), quoted: names([]), isBroken: true}
+      _ ->
+        %{
+          units: [],
+          names: aliases_and_imports([]),
+          quoted: aliases_and_imports([]),
+          isBroken: true
+        }
     end
   end
 
-  defp names(found) do
+  defp aliases_and_imports(found) do
     %{
       aliases: for({:alias, short, full} <- found, uniq: true, do: [short, full]),
       imports: for({:import, module} <- found, uniq: true, do: module)
     }
   end
 
-  defp units({:__block__, _, forms}, module, group),
-    do: Enum.flat_map(forms, &units(&1, module, group))
+  defp split_into_units({:__block__, _, forms}, module, group),
+    do: Enum.flat_map(forms, &split_into_units(&1, module, group))
 
-  defp units({kind, _, [{:__aliases__, _, _} = name, [do: body]]}, outer, _group)
+  defp split_into_units({kind, _, [{:__aliases__, _, _} = name, [do: body]]}, outer, _group)
        when kind in [:defmodule, :defprotocol] do
     module =
       String.trim_leading("#{outer}.#{String.replace(module_text(name), "__MODULE__.", "")}", ".")
 
-    [unit(module, "", :body, kind) | units(body, module, nil)]
+    [build_unit(module, "", :body, kind) | split_into_units(body, module, nil)]
   end
 
-  defp units({:defimpl, _, [protocol | _]} = form, outer, _group),
-    do: [unit("#{outer}(#{module_text(protocol)})", "", :body, form)]
+  defp split_into_units({:defimpl, _, [protocol | _]} = form, outer, _group),
+    do: [build_unit("#{outer}(#{module_text(protocol)})", "", :body, form)]
 
-  defp units({:describe, _, [name, [do: body]]}, module, _group), do: units(body, module, name)
+  defp split_into_units({:describe, _, [name, [do: body]]}, module, _group),
+    do: split_into_units(body, module, name)
 
-  defp units({kind, _, [name, _ | _]} = form, module, group) when kind in [:test, :property],
-    do: [unit(module, "test #{digest({group, name})}", :test, form)]
+  defp split_into_units({kind, _, [name, _ | _]} = form, module, group)
+       when kind in [:test, :property],
+       do: [build_unit(module, "test #{digest({group, name})}", :test, form)]
 
-  defp units({kind, _, [head | _]} = form, module, group)
-       when kind in @public or kind in @private do
+  defp split_into_units({kind, _, [head | _]} = form, module, group)
+       when kind in @public_def_kinds or kind in @private_def_kinds do
     case with({:when, _, [call | _]} <- head, do: call) do
       {name, _, _} when is_atom(name) and name != :unquote ->
-        [unit(module, "#{name}", if(kind in @public, do: :public, else: :private), form)]
+        [
+          build_unit(
+            module,
+            "#{name}",
+            if(kind in @public_def_kinds, do: :public, else: :private),
+            form
+          )
+        ]
 
       _computed ->
-        [unit(module, "", :body, {group, form})]
+        [build_unit(module, "", :body, {group, form})]
     end
   end
 
-  defp units({:@, _, [{name, _, _}]}, _module, _group) when name in @ignored_attributes, do: []
+  defp split_into_units({:@, _, [{name, _, _}]}, _module, _group)
+       when name in @ignored_attributes,
+       do: []
 
-  defp units({:@, _, [{name, _, [value]}]}, module, _group) when is_atom(name),
-    do: [unit(module, "@#{name}", :attribute, value)]
+  defp split_into_units({:@, _, [{name, _, [value]}]}, module, _group) when is_atom(name),
+    do: [build_unit(module, "@#{name}", :attribute, value)]
 
-  defp units({kind, _, [_ | _]}, _module, _group) when kind in [:alias, :require], do: []
-  defp units(form, module, group), do: [unit(module, "", :body, {group, form})]
+  defp split_into_units({kind, _, [_ | _]}, _module, _group) when kind in [:alias, :require],
+    do: []
 
-  defp unit(module, name, kind, form) do
+  defp split_into_units(form, module, group), do: [build_unit(module, "", :body, {group, form})]
+
+  defp build_unit(module, name, kind, form) do
     found = Enum.uniq(references(form, []))
     lines = for {_, meta, _} <- Macro.prewalker(form), is_list(meta), meta[:line], do: meta[:line]
 
@@ -132,7 +157,7 @@ defmodule Netsplit.Reach.Written do
 
   defp references({{:., _, [receiver, name]}, at, arguments}, acc) when is_atom(name) do
     module = module_text(receiver)
-    http? = String.ends_with?(module, "Test") or Enum.any?(arguments, &url?/1)
+    http? = String.ends_with?(module, "Test") or Enum.any?(arguments, &localhost_url?/1)
     acc = references(arguments, if(http?, do: requests(name, arguments), else: []) ++ acc)
 
     cond do
@@ -158,30 +183,42 @@ defmodule Netsplit.Reach.Written do
   # Returns `{:request, path, certain?}` entries. A nil path matches any route. A path passed to
   # an unknown helper is an uncertain request.
   defp requests(name, arguments) do
-    paths = Enum.flat_map(arguments, &path/1)
+    paths = Enum.flat_map(arguments, &path_globs/1)
 
     cond do
-      name in @browser_functions or Enum.any?(arguments, &url?/1) -> [{:request, nil, true}]
-      name in @form_functions -> [{:request, :form, true}]
-      name in @requests and paths == [] -> [{:request, nil, true}]
-      name in @requests -> for path <- paths, do: {:request, path, true}
-      paths == [] or not helper?(Atom.to_string(name)) -> []
-      true -> for path <- paths, do: {:request, path, false}
+      name in @browser_functions or Enum.any?(arguments, &localhost_url?/1) ->
+        [{:request, nil, true}]
+
+      name in @form_functions ->
+        [{:request, :form, true}]
+
+      name in @request_functions and paths == [] ->
+        [{:request, nil, true}]
+
+      name in @request_functions ->
+        for path <- paths, do: {:request, path, true}
+
+      paths == [] or not possible_request_helper?(Atom.to_string(name)) ->
+        []
+
+      true ->
+        for path <- paths, do: {:request, path, false}
     end
   end
 
-  defp helper?(name), do: name =~ ~r/\A(?!assert|refute|sigil_)[a-z]/
+  defp possible_request_helper?(name), do: name =~ ~r/\A(?!assert|refute|sigil_)[a-z]/
 
-  defp url?({:<<>>, _, [start | _]}), do: url?(start)
+  defp localhost_url?({:<<>>, _, [start | _]}), do: localhost_url?(start)
 
-  defp url?(text),
+  defp localhost_url?(text),
     do: is_binary(text) and String.starts_with?(text, ["http://localhost", "http://127.0.0.1"])
 
-  # `*` stands for a part of one segment, and `**` for the rest of the path.
-  defp path({:sigil_p, _, [{:<<>>, _, parts}, _]}),
+  # Returns a path literal as a glob: `*` matches within one segment, and `**` the rest of the
+  # path.
+  defp path_globs({:sigil_p, _, [{:<<>>, _, parts}, _]}),
     do: [Enum.map_join(parts, &if(is_binary(&1), do: &1, else: "*"))]
 
-  defp path({:<<>>, _, ["/" <> _ = start | _]}), do: [start <> "**"]
-  defp path("/" <> _ = path), do: [path]
-  defp path(_other), do: []
+  defp path_globs({:<<>>, _, ["/" <> _ = start | _]}), do: [start <> "**"]
+  defp path_globs("/" <> _ = path), do: [path]
+  defp path_globs(_other), do: []
 end

@@ -25,12 +25,12 @@ defmodule Netsplit.Record.Actions do
   end
 
   @doc "The outermost action that this process runs, or `:fixture` in a generator or a seed."
-  @spec current() :: Actions.t() | :fixture | nil
-  def current, do: Process.get(@current_action_key)
+  @spec current_action() :: Actions.t() | :fixture | nil
+  def current_action, do: Process.get(@current_action_key)
 
   @spec around(Actions.role(), Actions.call(), function) :: term
   def around(:edits, {_, _, args} = call, body) do
-    if current(), do: apply(body, args), else: edit(call, body)
+    if current_action(), do: apply(body, args), else: record_edit(call, body)
   end
 
   def around(:seeds, {_, _, args}, body),
@@ -38,8 +38,8 @@ defmodule Netsplit.Record.Actions do
       with_current_action(:fixture, fn -> Calls.without_new_calls(fn -> apply(body, args) end) end)
 
   def around(role, {_, _, args} = call, body) do
-    action = Actions.of(call)
-    recipe = if action && !current(), do: recipe(call)
+    action = Actions.for_call(call)
+    recipe = if action && !current_action(), do: recipe(call)
     run = fn -> apply(body, if(role == :runs, do: without_concurrency(args), else: args)) end
 
     case {recipe, role} do
@@ -48,19 +48,19 @@ defmodule Netsplit.Record.Actions do
 
       {nil, _} ->
         with_current_action(action, fn ->
-          Calls.without_new_calls(fn -> Calls.follow(action, [], run) end)
+          Calls.without_new_calls(fn -> Calls.track_call(action, [], run) end)
         end)
 
       {_, :builds} ->
-        with_current_action(action, fn -> build(action, recipe, run) end)
+        with_current_action(action, fn -> record_build(action, recipe, run) end)
 
       {_, :runs} ->
-        with_current_action(action, fn -> run(action, recipe, run) end)
+        with_current_action(action, fn -> record_run(action, recipe, run) end)
     end
   end
 
   defp with_current_action(what, fun) do
-    if current() do
+    if current_action() do
       fun.()
     else
       try do
@@ -79,7 +79,7 @@ defmodule Netsplit.Record.Actions do
     end)
   end
 
-  defp edit({_, _, args} = call, body) do
+  defp record_edit({_, _, args} = call, body) do
     recipe = recipe(call)
     result = apply(body, args)
     if recipe && result !== hd(args), do: store_recipe(result, recipe)
@@ -88,17 +88,17 @@ defmodule Netsplit.Record.Actions do
 
   # Queries made by changes and validations while the changeset is built are attributed to the
   # later call that runs it.
-  defp build({resource, name} = action, {built, begun}, body) do
+  defp record_build({resource, name} = action, {built, begun}, body) do
     runner = with :action <- Ash.Resource.Info.action(resource, name).type, do: :run_action
     call = %Built{module: Ash, function: runner, arguments: [built]}
 
     {_, result} =
-      Calls.follow(action, [call], fn _ ->
+      Calls.track_call(action, [call], fn _ ->
         Calls.take_over(begun)
         result = body.()
 
         # A form never runs an invalid changeset, so the call ends here, as an error.
-        if match?(%{valid?: false}, result) and submitting?() do
+        if match?(%{valid?: false}, result) and in_form_submit?() do
           store_recipe(result, {built, nil})
           {:error, result}
         else
@@ -110,14 +110,14 @@ defmodule Netsplit.Record.Actions do
     result
   end
 
-  defp submitting? do
+  defp in_form_submit? do
     :erlang.system_flag(:backtrace_depth, 64)
     {_, stack} = Process.info(self(), :current_stacktrace)
     Enum.any?(stack, &match?({AshPhoenix.Form, :submit, _, _}, &1))
   end
 
-  defp run(action, {built, begun}, body) do
-    Calls.follow(action, [built], fn _ ->
+  defp record_run(action, {built, begun}, body) do
+    Calls.track_call(action, [built], fn _ ->
       Calls.take_over(begun)
       body.()
     end)
@@ -129,7 +129,8 @@ defmodule Netsplit.Record.Actions do
   @spec recipe_or_term(term) :: term
   def recipe_or_term(term), do: elem(lookup_recipe(term) || {term, nil}, 0)
 
-  # Nil if the changeset was built in another process, or changed other than through Ash.
+  # Returns the call's recipe, or nil if its changeset was built in another process or modified
+  # without Ash's functions.
   defp recipe({module, name, [subject | rest]}) do
     with {first, begun} <- lookup_recipe(subject),
          do: {simplify(%Built{module: module, function: name, arguments: [first | rest]}), begun}
@@ -169,7 +170,7 @@ defmodule Netsplit.Record.Actions do
       Keyword.keyword?(List.last(rest)) ->
         options =
           for option <- List.last(rest),
-              not default?(built, option),
+              not default_option?(built, option),
               do: shorten_option(option, rest)
 
         shorter = %{built | arguments: [first | List.replace_at(rest, -1, options)]}
@@ -190,9 +191,9 @@ defmodule Netsplit.Record.Actions do
 
   defp shorten_option(option, _arguments), do: option
 
-  defp default?(_built, {:private_arguments, value}), do: value == %{}
+  defp default_option?(_built, {:private_arguments, value}), do: value == %{}
 
-  defp default?(%Built{module: module, function: name}, {key, value}) do
+  defp default_option?(%Built{module: module, function: name}, {key, value}) do
     schema = :"#{name}_opts"
 
     module == Ash and function_exported?(Ash, schema, 0) and

@@ -23,8 +23,8 @@ defmodule Netsplit.Record.Answers do
   Makes `id` this process's current call, and returns the previous id. Results are also recorded
   for the enclosing request.
   """
-  @spec open(pos_integer | nil) :: pos_integer | nil
-  def open(id) do
+  @spec set_current_call(pos_integer | nil) :: pos_integer | nil
+  def set_current_call(id) do
     [{_, [outer | _], logged}] =
       with [] <- :ets.lookup(__MODULE__, self()), do: [{self(), [nil], []}]
 
@@ -42,9 +42,9 @@ defmodule Netsplit.Record.Answers do
     for {_, moments} <- :ets.lookup(__MODULE__, {:effects, id}), moment <- moments, do: moment
   end
 
-  @doc "Notes an effect of a process that works for a call."
-  @spec note_effect(map) :: :ok
-  def note_effect(moment) do
+  @doc "Records an external effect of a task or server under the calls that it belongs to."
+  @spec record_effect(map) :: :ok
+  def record_effect(moment) do
     for id <- current_call_ids() do
       earlier = for {_, moments} <- :ets.lookup(__MODULE__, {:effects, id}), m <- moments, do: m
       :ets.insert(__MODULE__, {{:effects, id}, Enum.take([moment | earlier], @max_per_call)})
@@ -53,7 +53,7 @@ defmodule Netsplit.Record.Answers do
     :ok
   end
 
-  @doc "Whether this process runs a call, or works for one."
+  @doc "Whether this process runs a recorded call, or is a task or server attributed to one."
   @spec in_call?() :: boolean
   def in_call?, do: current_call_ids() != []
 
@@ -72,8 +72,8 @@ defmodule Netsplit.Record.Answers do
     end
   end
 
-  # Returns the entries of the processes that this one works for. A server has no `$callers`, so
-  # all entries match: it can only use a mock if it was allowed to, or if its test runs alone.
+  # Returns the ETS entry of the nearest of this process's `$callers`. A server has none, so all
+  # entries match: it can only use a mock if it was allowed to, or if its test runs alone.
   defp owner_entries do
     callers = Enum.flat_map(Process.get(:"$callers", []), &:ets.lookup(__MODULE__, &1))
 
@@ -82,13 +82,18 @@ defmodule Netsplit.Record.Answers do
       else: Enum.take(callers, 1)
   end
 
-  @spec add(Outside.crossing(), Outside.outcome()) :: :ok
-  def add(%{key: key, arguments: arguments}, outcome) do
+  @spec record_result(Outside.crossing(), Outside.outcome()) :: :ok
+  def record_result(%{key: key, arguments: arguments}, outcome) do
     for id <- current_call_ids(),
         :ets.update_counter(__MODULE__, {id, key}, 1, {{id, key}, 0}) <= @max_per_call,
         Arguments.portable?([key, outcome]) do
       term = :erlang.term_to_binary({key, :erlang.phash2(arguments), outcome})
-      stub = Map.merge(stub(key, outcome), %{arguments: Enum.map(arguments, &pattern/1)})
+
+      stub =
+        Map.merge(describe_stub(key, outcome), %{
+          arguments: Enum.map(arguments, &pattern_source/1)
+        })
+
       Log.write(["data", "#{id}.answers"], [<<byte_size(term)::32>>, term], [:append])
       Log.write(["data", "#{id}.stubs"], [Netsplit.JSON.encode(stub), ?\n], [:append])
     end
@@ -96,28 +101,33 @@ defmodule Netsplit.Record.Answers do
     :ok
   end
 
-  defp pattern(term) when is_atom(term) or is_number(term), do: inspect(term)
-  defp pattern(text) when is_binary(text) and byte_size(text) < 200, do: inspect(text)
-  defp pattern(_term), do: nil
+  defp pattern_source(term) when is_atom(term) or is_number(term), do: inspect(term)
+  defp pattern_source(text) when is_binary(text) and byte_size(text) < 200, do: inspect(text)
+  defp pattern_source(_term), do: nil
 
-  defp stub({:request, name, method, route}, outcome) do
+  defp describe_stub({:request, name, method, route}, outcome) do
     path = Enum.map_join(route, ", ", &if(&1, do: inspect(&1), else: "_"))
     request = "method: #{inspect(method)}, path_info: [#{path}]"
-    %{owner: source(name), request: request, answer: answer(outcome, &response/1)}
+
+    %{
+      owner: term_source(name),
+      request: request,
+      answer: outcome_source(outcome, &response_source/1)
+    }
   end
 
-  defp stub({mock, name, _arity}, outcome) do
-    answer = answer(outcome, &source/1)
+  defp describe_stub({mock, name, _arity}, outcome) do
+    answer = outcome_source(outcome, &term_source/1)
     stub = %{owner: inspect(mock), function: inspect(name), answer: answer}
 
     if function_exported?(mock, :__mock_for__, 0),
-      do: Map.put(stub, :definition, definition(mock)),
+      do: Map.put(stub, :definition, defmock_source(mock)),
       else: Map.put(stub, :isFake, true)
   end
 
   # Returns the `Mox.defmock` source for a mock without a BEAM file, such as one from the test
   # helper.
-  defp definition(mock) do
+  defp defmock_source(mock) do
     behaviours = mock.__mock_for__()
     callbacks = Enum.flat_map(behaviours, & &1.behaviour_info(:optional_callbacks))
     skipped = Enum.reject(callbacks, fn {f, n} -> function_exported?(mock, f, n) end)
@@ -128,20 +138,28 @@ defmodule Netsplit.Record.Answers do
       do: "Mox.defmock(#{inspect(mock)}, for: #{inspect(behaviour)}#{options})"
   end
 
-  defp answer({:returned, value}, write), do: write.(value)
-  defp answer({:error, %{__exception__: true} = error}, _), do: call("raise", [error])
-  defp answer({:error, reason}, _write), do: call(":erlang.error", [reason])
-  defp answer({kind, reason}, _write), do: call("#{kind}", [reason])
+  defp outcome_source({:returned, value}, write), do: write.(value)
 
-  defp response({:error, reason}), do: "Req.Test.transport_error(conn, #{inspect(reason)})"
+  defp outcome_source({:error, %{__exception__: true} = error}, _),
+    do: call_source("raise", [error])
 
-  defp response({:ok, %{status: status, headers: headers, json?: json?, body: body}}) do
+  defp outcome_source({:error, reason}, _write), do: call_source(":erlang.error", [reason])
+  defp outcome_source({kind, reason}, _write), do: call_source("#{kind}", [reason])
+
+  defp response_source({:error, reason}), do: "Req.Test.transport_error(conn, #{inspect(reason)})"
+
+  defp response_source({:ok, %{status: status, headers: headers, json?: json?, body: body}}) do
     steps =
-      for({name, value} <- headers, do: call("Plug.Conn.put_resp_header", [name, value])) ++
+      for({name, value} <- headers, do: call_source("Plug.Conn.put_resp_header", [name, value])) ++
         cond do
-          not json? -> [call("Plug.Conn.send_resp", [status, body])]
-          status == 200 -> [call("Req.Test.json", [body])]
-          true -> [call("Plug.Conn.put_status", [status]), call("Req.Test.json", [body])]
+          not json? ->
+            [call_source("Plug.Conn.send_resp", [status, body])]
+
+          status == 200 ->
+            [call_source("Req.Test.json", [body])]
+
+          true ->
+            [call_source("Plug.Conn.put_status", [status]), call_source("Req.Test.json", [body])]
         end
 
     case steps do
@@ -150,6 +168,8 @@ defmodule Netsplit.Record.Answers do
     end
   end
 
-  defp call(name, arguments), do: if(text = Arguments.source(arguments), do: "#{name}(#{text})")
-  defp source(term), do: Arguments.source([term])
+  defp call_source(name, arguments),
+    do: if(text = Arguments.source(arguments), do: "#{name}(#{text})")
+
+  defp term_source(term), do: Arguments.source([term])
 end

@@ -6,9 +6,9 @@ defmodule Netsplit.Record.Arguments do
   alias Netsplit.Replay
   alias Netsplit.Replay.{Built, Row}
 
-  @uuid ~r/[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/
-  @time ~r/\A\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d{1,6})?)?Z?)?\z/
-  @inspect [limit: :infinity, printable_limit: :infinity]
+  @uuid_regex ~r/[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/
+  @iso_date_time_regex ~r/\A\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d{1,6})?)?Z?)?\z/
+  @inspect_options [limit: :infinity, printable_limit: :infinity]
   @max_source_bytes 20_000
 
   @doc """
@@ -17,11 +17,12 @@ defmodule Netsplit.Record.Arguments do
   keep their recorded values. Columns do not: a test's struct is often stale, and its old value
   would hide the other call's write in a serial order.
   """
-  @spec detach(list, module) :: list
-  def detach(args, repo),
-    do: args |> Enum.map(&Actions.recipe_or_term/1) |> Replay.map_structs(&row(&1, repo))
+  @spec to_row_references(list, module) :: list
+  def to_row_references(args, repo),
+    do:
+      args |> Enum.map(&Actions.recipe_or_term/1) |> Replay.map_structs(&row_reference(&1, repo))
 
-  defp row(%schema{__meta__: %{state: :loaded, prefix: prefix}} = struct, repo) do
+  defp row_reference(%schema{__meta__: %{state: :loaded, prefix: prefix}} = struct, repo) do
     key = for field <- schema.__schema__(:primary_key), do: {field, Map.fetch!(struct, field)}
     options = if prefix, do: [prefix: prefix], else: []
 
@@ -46,7 +47,7 @@ defmodule Netsplit.Record.Arguments do
     _, _ -> struct
   end
 
-  defp row(struct, _repo), do: struct
+  defp row_reference(struct, _repo), do: struct
 
   @doc """
   Returns the call's arity, or nil for an Ash action, which is recorded as one `Built` argument.
@@ -56,18 +57,21 @@ defmodule Netsplit.Record.Arguments do
   def arity(args), do: length(args)
 
   @doc "The tables from which detached arguments are loaded."
-  @spec tables(term) :: [String.t()]
-  def tables(%Row{schema: schema, options: options}) do
+  @spec referenced_tables(term) :: [String.t()]
+  def referenced_tables(%Row{schema: schema, options: options}) do
     [Enum.join(List.wrap(options[:prefix]) ++ [schema.__schema__(:source)], ".")]
   rescue
     # The schema is not Ecto's.
     _ -> []
   end
 
-  def tables(%{} = map), do: tables(Map.values(map))
-  def tables([head | tail]), do: Enum.uniq(tables(head) ++ tables(tail))
-  def tables(tuple) when is_tuple(tuple), do: tables(Tuple.to_list(tuple))
-  def tables(_leaf), do: []
+  def referenced_tables(%{} = map), do: referenced_tables(Map.values(map))
+
+  def referenced_tables([head | tail]),
+    do: Enum.uniq(referenced_tables(head) ++ referenced_tables(tail))
+
+  def referenced_tables(tuple) when is_tuple(tuple), do: referenced_tables(Tuple.to_list(tuple))
+  def referenced_tables(_leaf), do: []
 
   @doc "Whether the term is valid on another node: it contains no pid, port or reference."
   @spec portable?(term) :: boolean
@@ -87,14 +91,17 @@ defmodule Netsplit.Record.Arguments do
 
   @doc "The integers and UUIDs among the arguments, any of which may identify a row."
   @spec identifiers(term) :: [String.t()]
-  def identifiers(args), do: args |> leaves([]) |> Enum.flat_map(&identifier/1) |> Enum.uniq()
+  def identifiers(args), do: args |> leaves([]) |> Enum.flat_map(&as_identifier/1) |> Enum.uniq()
 
-  defp identifier(n) when is_integer(n), do: [Integer.to_string(n)]
-  defp identifier(<<_::binary-36>> = text), do: if(text =~ @uuid, do: [text], else: [])
-  defp identifier(<<d, _::binary>> = t) when d in ?1..?9 and byte_size(t) < 20, do: digits(t)
-  defp identifier(_), do: []
+  defp as_identifier(n) when is_integer(n), do: [Integer.to_string(n)]
+  defp as_identifier(<<_::binary-36>> = text), do: if(text =~ @uuid_regex, do: [text], else: [])
 
-  defp digits(text), do: if(match?({_, ""}, Integer.parse(text)), do: [text], else: [])
+  defp as_identifier(<<d, _::binary>> = t) when d in ?1..?9 and byte_size(t) < 20,
+    do: if_integer_string(t)
+
+  defp as_identifier(_), do: []
+
+  defp if_integer_string(text), do: if(match?({_, ""}, Integer.parse(text)), do: [text], else: [])
 
   defp leaves(%Row{} = row, acc), do: leaves(row.key, acc)
   defp leaves(%struct{}, acc) when struct in [Date, DateTime, NaiveDateTime, Regex], do: acc
@@ -110,17 +117,19 @@ defmodule Netsplit.Record.Arguments do
   """
   @spec source(list) :: String.t() | nil
   def source(list) do
-    text = String.replace(items(list), Netsplit.Files.layout().mirror <> "/", "/")
+    text = String.replace(items_source(list), Netsplit.Files.layout().mirror <> "/", "/")
     if byte_size(text) <= @max_source_bytes, do: text
   catch
     _, _ -> nil
   end
 
   defp to_source(%Row{} = row) do
-    if row.kept == [], do: load_source(row), else: "%{#{load_source(row)} | #{pairs(row.kept)}}"
+    if row.kept == [],
+      do: load_source(row),
+      else: "%{#{load_source(row)} | #{pairs_source(row.kept)}}"
   end
 
-  defp to_source(%Built{} = built), do: Source.pipeline(built, &to_source/1)
+  defp to_source(%Built{} = built), do: Source.print_pipeline(built, &to_source/1)
 
   defp to_source(%struct{calendar: Calendar.ISO, year: year} = value)
        when struct in [Date, NaiveDateTime, DateTime] and year in 0..9999 do
@@ -133,7 +142,7 @@ defmodule Netsplit.Record.Arguments do
   end
 
   defp to_source(%Date.Range{first: first, last: last, step: step}),
-    do: "Date.range(#{items([first, last, step])})"
+    do: "Date.range(#{items_source([first, last, step])})"
 
   defp to_source(%struct{} = value) when struct in [Time, Regex, Range], do: inspect(value)
   defp to_source(%MapSet{} = set), do: "MapSet.new(#{to_source(MapSet.to_list(set))})"
@@ -141,15 +150,15 @@ defmodule Netsplit.Record.Arguments do
   defp to_source(%struct{} = value) do
     default = struct.__struct__()
     fields = Enum.reject(Map.to_list(value), fn {k, v} -> Map.fetch(default, k) == {:ok, v} end)
-    text = "%#{inspect(struct)}{#{pairs(Keyword.delete(fields, :__meta__))}}"
+    text = "%#{inspect(struct)}{#{pairs_source(Keyword.delete(fields, :__meta__))}}"
     if fields[:__meta__], do: "Ecto.put_meta(#{text}, state: :loaded)", else: text
   end
 
-  defp to_source(%{} = map), do: "%{#{pairs(Map.to_list(map))}}"
-  defp to_source(tuple) when is_tuple(tuple), do: "{#{items(Tuple.to_list(tuple))}}"
+  defp to_source(%{} = map), do: "%{#{pairs_source(Map.to_list(map))}}"
+  defp to_source(tuple) when is_tuple(tuple), do: "{#{items_source(Tuple.to_list(tuple))}}"
 
   defp to_source(list) when length(list) >= 0,
-    do: "[#{if Keyword.keyword?(list), do: pairs(list), else: items(list)}]"
+    do: "[#{if Keyword.keyword?(list), do: pairs_source(list), else: items_source(list)}]"
 
   defp to_source(fun) when is_function(fun) do
     if Function.info(fun, :type) == {:type, :external}, do: inspect(fun), else: throw(:no_source)
@@ -157,28 +166,28 @@ defmodule Netsplit.Record.Arguments do
 
   # Dates and times also occur as strings, in form and request parameters.
   defp to_source(<<date::binary-10, _::binary>> = text) when byte_size(text) < 28 do
-    valid? = text =~ @time and match?({:ok, _}, Date.from_iso8601(date))
-    if valid?, do: "\0text #{text}\0", else: inspect(text, @inspect)
+    valid? = text =~ @iso_date_time_regex and match?({:ok, _}, Date.from_iso8601(date))
+    if valid?, do: "\0text #{text}\0", else: inspect(text, @inspect_options)
   end
 
   defp to_source(term) when is_atom(term) or is_number(term) or is_bitstring(term),
-    do: inspect(term, @inspect)
+    do: inspect(term, @inspect_options)
 
   defp to_source(_), do: throw(:no_source)
 
   defp load_source(%Row{ash: nil} = row) do
-    options = if row.options == [], do: "", else: ", " <> pairs(row.options)
+    options = if row.options == [], do: "", else: ", " <> pairs_source(row.options)
     "#{inspect(row.repo)}.get_by!(#{inspect(row.schema)}, #{to_source(row.key)}#{options})"
   end
 
   defp load_source(%Row{} = row) do
     id = with [{_, value}] <- row.key, do: value
-    "Ash.get!(#{inspect(row.schema)}, #{to_source(id)}, #{pairs(row.ash)})"
+    "Ash.get!(#{inspect(row.schema)}, #{to_source(id)}, #{pairs_source(row.ash)})"
   end
 
-  defp items(list), do: Enum.map_join(list, ", ", &to_source/1)
+  defp items_source(list), do: Enum.map_join(list, ", ", &to_source/1)
 
-  defp pairs(list) do
+  defp pairs_source(list) do
     if Keyword.keyword?(list),
       do:
         Enum.map_join(list, ", ", fn {k, v} ->

@@ -9,11 +9,12 @@ defmodule Netsplit.Record.Callers do
   alias Netsplit.Record.{Log, Modules}
 
   # Matches a cron expression with a fixed minute, or a nickname such as `@daily`.
-  @at_most_hourly ~r/\A(@(?!reboot)|\d+\s)/
+  @at_most_hourly_regex ~r/\A(@(?!reboot)|\d+\s)/
 
   @doc """
-  `uncalled` are public functions that only tests call. A project without an endpoint has none,
-  since its callers may be other projects. `alone` are the workers whose jobs do not overlap.
+  Returns `uncalled`, the public functions that only tests call, and `alone`, the Oban workers
+  whose jobs should not overlap. `uncalled` is empty without an endpoint, since the callers may be
+  other projects.
   """
   @spec find([Modules.t()]) :: %{uncalled: [String.t()], alone: [String.t()]}
   def find(own) do
@@ -31,19 +32,20 @@ defmodule Netsplit.Record.Callers do
 
     names = functions |> Enum.map(&elem(&1, 1)) |> Enum.uniq()
     namers = mention_lookup(own, names ++ workers)
-    uncalled = uncalled(own, names, namers)
+    uncalled = uncalled_names(own, names, namers)
     uncalled = for {module, name} <- functions, name in uncalled, do: "#{inspect(module)}.#{name}"
 
     alone =
       Enum.filter(
         workers,
-        &(unique?(&1) or (scheduled_at_most_hourly?(&1) and namers.(&1) -- [&1] == []))
+        &(uniqueness_prevents_overlap?(&1) or
+            (scheduled_at_most_hourly?(&1) and namers.(&1) -- [&1] == []))
       )
 
     %{uncalled: uncalled, alone: Enum.map(alone, &inspect/1)}
   end
 
-  defp uncalled(own, names, namers) do
+  defp uncalled_names(own, names, namers) do
     settings = :erlang.term_to_binary(:ets.match(:ac_tab, {{:env, :_, :_}, :"$1"}))
 
     plain =
@@ -97,7 +99,7 @@ defmodule Netsplit.Record.Callers do
 
     found =
       for %{module: module} <- own,
-          text <- constants(module),
+          text <- atom_and_literal_chunks(module),
           match <- :binary.matches(text, pattern),
           uniq: true,
           do: {:binary.part(text, match), module}
@@ -106,7 +108,7 @@ defmodule Netsplit.Record.Callers do
     fn name -> Map.get(modules, Atom.to_string(name), []) end
   end
 
-  defp constants(module) do
+  defp atom_and_literal_chunks(module) do
     {_, beam, _} = :code.get_object_code(module)
     {:ok, {_, chunks}} = :beam_lib.chunks(beam, [~c"AtU8", ~c"LitT"], [:allow_missing_chunks])
 
@@ -120,7 +122,7 @@ defmodule Netsplit.Record.Callers do
 
   # Whether Oban's `unique` option prevents overlapping jobs. A short period does not: a second
   # job can be inserted while the first still runs.
-  defp unique?(worker) do
+  defp uniqueness_prevents_overlap?(worker) do
     options = function_exported?(worker, :__opts__, 0) && worker.__opts__()[:unique]
 
     cond do
@@ -137,14 +139,19 @@ defmodule Netsplit.Record.Callers do
   defp long_period?(period), do: period != nil
 
   defp scheduled_at_most_hourly?(worker) do
-    expressions = schedules(:ets.match(:ac_tab, {{:env, :_, :_}, :"$1"}), worker)
-    expressions != [] and Enum.all?(expressions, &(&1 =~ @at_most_hourly))
+    expressions = cron_expressions(:ets.match(:ac_tab, {{:env, :_, :_}, :"$1"}), worker)
+    expressions != [] and Enum.all?(expressions, &(&1 =~ @at_most_hourly_regex))
   end
 
-  defp schedules(entry, worker) when is_binary(elem(entry, 0)) and elem(entry, 1) == worker,
-    do: [elem(entry, 0)]
+  defp cron_expressions(entry, worker)
+       when is_binary(elem(entry, 0)) and elem(entry, 1) == worker,
+       do: [elem(entry, 0)]
 
-  defp schedules(tuple, worker) when is_tuple(tuple), do: schedules(Tuple.to_list(tuple), worker)
-  defp schedules([head | tail], worker), do: schedules(head, worker) ++ schedules(tail, worker)
-  defp schedules(_leaf, _worker), do: []
+  defp cron_expressions(tuple, worker) when is_tuple(tuple),
+    do: cron_expressions(Tuple.to_list(tuple), worker)
+
+  defp cron_expressions([head | tail], worker),
+    do: cron_expressions(head, worker) ++ cron_expressions(tail, worker)
+
+  defp cron_expressions(_leaf, _worker), do: []
 end

@@ -1,7 +1,8 @@
 defmodule Netsplit.Record.Calls do
   @moduledoc """
-  The hooks of the wrapped functions. Tracks each outermost call from a test into the application,
-  and logs it if it writes or is rejected.
+  Implements the hooks of the wrapped functions. Tracks each outermost call from a test into the
+  application, and logs it if it writes, may have been rejected, or has an external effect in a
+  job or after a database check.
 
   Calls in servers and tasks are not recorded: a server handles one call at a time, so its calls
   cannot race with each other.
@@ -26,26 +27,26 @@ defmodule Netsplit.Record.Calls do
 
   alias Netsplit.Replay.{Checked, Within}
 
-  @key :netsplit_recorded_call
-  @last_write :netsplit_last_write
-  @connections [Plug.Conn, Phoenix.LiveView.Socket, Phoenix.Socket, Absinthe.Resolution]
+  @current_call_key :netsplit_recorded_call
+  @last_write_key :netsplit_last_write
+  @connection_structs [Plug.Conn, Phoenix.LiveView.Socket, Phoenix.Socket, Absinthe.Resolution]
   @max_statements 200
-  @job_insert ~s(INSERT INTO "oban_jobs")
-  @transactions %{handle_begin: :begin, handle_commit: :commit, handle_rollback: :rollback}
+  @job_insert_sql ~s(INSERT INTO "oban_jobs")
+  @transaction_events %{handle_begin: :begin, handle_commit: :commit, handle_rollback: :rollback}
 
   @doc "Wraps a public function of the application."
   @spec application(atom, list, function) :: term
   def application(:call, [%{__struct__: Plug.Conn}, _] = args, body) do
     plug = {module_of(body), :call}
-    Requests.follow(plug, args, fn -> follow(plug, args, body) end)
+    Requests.track_request(plug, args, fn -> track_call(plug, args, body) end)
   end
 
-  def application(name, args, body), do: follow({module_of(body), name}, args, body)
+  def application(name, args, body), do: track_call({module_of(body), name}, args, body)
 
-  @doc "Runs `body` as a call of this function, or of this action of Ash."
-  @spec follow({module, atom}, list, function) :: term
-  def follow({module, name}, args, body) do
-    case Process.get(@key) do
+  @doc "Runs `body`, and tracks it as a call of the given function or Ash action."
+  @spec track_call({module, atom}, list, function) :: term
+  def track_call({module, name}, args, body) do
+    case Process.get(@current_call_key) do
       nil ->
         web? = Enum.any?(args, &connection?/1)
         test = if not web?, do: test_process()
@@ -55,12 +56,12 @@ defmodule Netsplit.Record.Calls do
           else: Writes.within({module, name, length(args)}, web?, fn -> apply(body, args) end)
 
       %{} = call ->
-        Process.put(@key, %{call | stack: [{module, name} | call.stack]})
+        Process.put(@current_call_key, %{call | stack: [{module, name} | call.stack]})
 
         try do
           apply(body, args)
         after
-          update(&%{&1 | stack: call.stack})
+          update_current_call(&%{&1 | stack: call.stack})
         end
 
       :suspended ->
@@ -70,15 +71,15 @@ defmodule Netsplit.Record.Calls do
 
   defp module_of(body), do: elem(Function.info(body, :module), 1)
 
-  # A form of Ash is recorded through the action that it submits.
+  # Skip calls that take an Ash form too: the action that the form submits is recorded instead.
   defp connection?(%{__struct__: AshPhoenix.Form}), do: true
   defp connection?(%{__struct__: Phoenix.HTML.Form, source: source}), do: connection?(source)
-  defp connection?(%struct{}), do: struct in @connections
+  defp connection?(%struct{}), do: struct in @connection_structs
   defp connection?(_), do: false
 
   @doc "Whether this process is outside any recorded call, and recording is not suspended."
   @spec idle?() :: boolean
-  def idle?, do: Process.get(@key) == nil
+  def idle?, do: Process.get(@current_call_key) == nil
 
   @doc """
   Returns the test that this process belongs to, or nil. A test process has no `$initial_call`,
@@ -110,17 +111,17 @@ defmodule Netsplit.Record.Calls do
       stack: [function],
       state: nil,
       check: nil,
-      job: Netsplit.Job.attempt(function, args),
+      job: Netsplit.Job.retry_status(function, args),
       id: System.unique_integer([:positive]),
       dictionary: Dictionary.app_entries(),
       timeline: []
     }
 
     Fakes.wrap_fakes_in({args, call.dictionary})
-    outer = Answers.open(call.id)
+    outer = Answers.set_current_call(call.id)
 
     Process.put(
-      @key,
+      @current_call_key,
       Map.merge(call, %{repo: nil, statements: [], count: 0, writers: [], writes: []})
     )
 
@@ -128,43 +129,45 @@ defmodule Netsplit.Record.Calls do
       apply(body, args)
     catch
       :error, reason ->
-        with %{writers: []} = call <- Process.get(@key), do: log_possible_refusal(call, "raised")
+        with %{writers: []} = call <- Process.get(@current_call_key),
+             do: log_possible_rejection(call, "raised")
+
         :erlang.raise(:error, reason, __STACKTRACE__)
     else
       result ->
-        call = Process.get(@key)
+        call = Process.get(@current_call_key)
         handle_return(call, result)
-        Check.note(call, result)
+        Check.track_lookup(call, result)
         result
     after
-      Answers.open(outer)
-      Process.delete(@key)
+      Answers.set_current_call(outer)
+      Process.delete(@current_call_key)
     end
   end
 
   defp handle_return(%{handed_over: true}, _result), do: :ok
 
   defp handle_return(%{writers: []} = call, result) do
-    reason = refusal(result)
+    reason = rejection_reason(result)
 
     cond do
       reason && call.repo ->
-        finish(call, reason)
+        log_call(call, reason)
 
       reason ->
-        log_possible_refusal(call, reason)
+        log_possible_rejection(call, reason)
 
-      call.repo && Outside.guarded?(elem(call.function, 0), call.timeline) ->
-        finish(call, nil)
+      call.repo && Outside.has_guarded_effect?(elem(call.function, 0), call.timeline) ->
+        log_call(call, nil)
 
       call.job && Enum.any?(timeline(call, 0), &is_map_key(&1, :table)) ->
-        finish(call, nil)
+        log_call(call, nil)
 
       result == false or match?(%{records: []}, result) ->
-        log_possible_refusal(call, "false")
+        log_possible_rejection(call, "false")
 
-      Process.get(@last_write)[:function] == call.function ->
-        log_possible_refusal(call, "no write")
+      Process.get(@last_write_key)[:function] == call.function ->
+        log_possible_rejection(call, "no write")
 
       true ->
         :ok
@@ -172,32 +175,35 @@ defmodule Netsplit.Record.Calls do
   end
 
   defp handle_return(call, result) do
-    if call.repo, do: Process.put(@last_write, Map.take(call, [:function, :repo]))
-    finish(call, refusal(result))
+    if call.repo, do: Process.put(@last_write_key, Map.take(call, [:function, :repo]))
+    log_call(call, rejection_reason(result))
   end
 
   # Logs a call whose result may be a rejection or just a getter's value, but only after an
   # earlier write. If the call ran no query, that write's Repo is used.
-  defp log_possible_refusal(%{function: {_, name}} = call, reason) do
-    with %{repo: repo} <- Process.get(@last_write),
+  defp log_possible_rejection(%{function: {_, name}} = call, reason) do
+    with %{repo: repo} <- Process.get(@last_write_key),
          false <- String.ends_with?(Atom.to_string(name), "?"),
-         do: finish(Map.merge(call, %{repo: call.repo || repo, unsure: true}), reason)
+         do: log_call(Map.merge(call, %{repo: call.repo || repo, unsure: true}), reason)
   end
 
-  defp refusal(:error), do: "error"
-  defp refusal({:error, reason}) when is_atom(reason), do: inspect(reason)
-  defp refusal(result) when elem(result, 0) == :error, do: Results.refusal(result) || "error"
-  defp refusal(result), do: Results.refusal(result)
+  defp rejection_reason(:error), do: "error"
+  defp rejection_reason({:error, reason}) when is_atom(reason), do: inspect(reason)
+
+  defp rejection_reason(result) when elem(result, 0) == :error,
+    do: Results.error_summary(result) || "error"
+
+  defp rejection_reason(result), do: Results.error_summary(result)
 
   @doc "Wraps the functions of a Repo. Takes the snapshot lazily, before the call's first write."
   @spec repo(atom, list, function) :: term
   def repo(name, args, body) do
-    with %{state: nil} = call <- Process.get(@key) do
+    with %{state: nil} = call <- Process.get(@current_call_key) do
       call = %{call | repo: module_of(body)}
 
       Process.put(
-        @key,
-        if(Modules.may_write?(name) or writing_query?(args), do: save(call), else: call)
+        @current_call_key,
+        if(Modules.may_write?(name) or writing_query?(args), do: ensure_snapshot(call), else: call)
       )
     end
 
@@ -206,7 +212,7 @@ defmodule Netsplit.Record.Calls do
   end
 
   defp before_query(repo, writes?) do
-    call = Process.get(@key)
+    call = Process.get(@current_call_key)
     if call != :suspended, do: Requests.before_query(repo, call[:state], writes?)
   end
 
@@ -226,8 +232,8 @@ defmodule Netsplit.Record.Calls do
   @spec adapter(atom, list, function) :: term
   def adapter(_name, [repo | _] = args, body) do
     if is_atom(repo) and function_exported?(repo, :__adapter__, 0) do
-      with %{state: nil} = call <- Process.get(@key),
-           do: Process.put(@key, save(%{call | repo: repo}))
+      with %{state: nil} = call <- Process.get(@current_call_key),
+           do: Process.put(@current_call_key, ensure_snapshot(%{call | repo: repo}))
 
       before_query(repo, fn -> true end)
     end
@@ -235,38 +241,38 @@ defmodule Netsplit.Record.Calls do
     apply(body, args)
   end
 
-  defp save(%{state: nil} = call) do
-    Process.put(@key, :suspended)
-    detach = &%{&1 | args: Arguments.detach(&1.args, call.repo)}
+  defp ensure_snapshot(%{state: nil} = call) do
+    Process.put(@current_call_key, :suspended)
+    detach = &%{&1 | args: Arguments.to_row_references(&1.args, call.repo)}
     check = Check.lookup_guarding(call.function)
     %{detach.(call) | state: State.save(call.repo), check: check && detach.(check)}
   end
 
-  defp save(call), do: call
+  defp ensure_snapshot(call), do: call
 
   @doc "Wraps `DBConnection.Holder.handle/4`, through which every statement passes."
   @spec statement(atom, list, function) :: term
   def statement(_, [_, callback, parameters | _] = args, body) do
     reply = apply(body, args)
 
-    if kind = @transactions[callback] do
-      update(&add_timeline_event(&1, %{kind: kind}))
-      Requests.note(%{kind: kind})
+    if kind = @transaction_events[callback] do
+      update_current_call(&add_timeline_event(&1, %{kind: kind}))
+      Requests.add_timeline_event(%{kind: kind})
     end
 
     if sql = Changes.sql(callback, parameters) do
       {tables, reply} = Changes.take(reply, sql)
 
-      case Process.get(@key) do
+      case Process.get(@current_call_key) do
         %{} = call when tables != nil or callback == :handle_execute ->
-          Process.put(@key, add_statement(call, Log.statement(sql), tables))
-          Requests.statement(sql, tables, call)
+          Process.put(@current_call_key, add_statement(call, Log.statement_id(sql), tables))
+          Requests.record_statement(sql, tables, call)
 
         nil when tables != nil or callback == :handle_execute ->
           if tables,
             do: Requests.note_direct_write(Writes.count_unrecorded(process_kind(), tables))
 
-          Requests.statement(sql, tables, nil)
+          Requests.record_statement(sql, tables, nil)
 
         _ ->
           if tables, do: Writes.count_unrecorded(process_kind(), tables)
@@ -278,14 +284,16 @@ defmodule Netsplit.Record.Calls do
     end
   end
 
-  @doc "Notes a mail, or a call that changes something at a provider."
-  @spec note(map) :: term
-  def note(effect) do
-    Requests.note(effect)
+  @doc """
+  Adds a sent mail or a mutating provider call to the timeline of the current call and request.
+  """
+  @spec record_effect(map) :: term
+  def record_effect(effect) do
+    Requests.add_timeline_event(effect)
 
-    case Process.get(@key) do
-      %{} = call -> Process.put(@key, add_timeline_event(call, effect))
-      _ -> Answers.note_effect(effect)
+    case Process.get(@current_call_key) do
+      %{} = call -> Process.put(@current_call_key, add_timeline_event(call, effect))
+      _ -> Answers.record_effect(effect)
     end
   end
 
@@ -299,7 +307,7 @@ defmodule Netsplit.Record.Calls do
   def write_count,
     do:
       with(
-        %{writes: all} <- Process.get(@key),
+        %{writes: all} <- Process.get(@current_call_key),
         do: length(all),
         else: (_ -> Requests.get(:writes) || 0)
       )
@@ -309,7 +317,7 @@ defmodule Netsplit.Record.Calls do
   def statement_count,
     do:
       with(
-        %{count: count} <- Process.get(@key),
+        %{count: count} <- Process.get(@current_call_key),
         do: count,
         else: (_ -> Requests.get(:count) || 0)
       )
@@ -319,26 +327,26 @@ defmodule Netsplit.Record.Calls do
   """
   @spec inline_job(module, (() -> result)) :: result when result: term
   def inline_job(repo, run) do
-    case Process.get(@key) do
+    case Process.get(@current_call_key) do
       %{} = call ->
-        call = save(%{call | repo: call.repo || repo})
-        call = add_statement(call, Log.statement(@job_insert), ["oban_jobs"])
-        Process.delete(@key)
+        call = ensure_snapshot(%{call | repo: call.repo || repo})
+        call = add_statement(call, Log.statement_id(@job_insert_sql), ["oban_jobs"])
+        Process.delete(@current_call_key)
 
         try do
-          job_of_request(repo, call, run)
+          run_job_outside_request(repo, call, run)
         after
-          Process.put(@key, call)
+          Process.put(@current_call_key, call)
         end
 
       _ ->
-        job_of_request(repo, nil, run)
+        run_job_outside_request(repo, nil, run)
     end
   end
 
-  defp job_of_request(repo, call, run) do
+  defp run_job_outside_request(repo, call, run) do
     Requests.before_query(repo, call[:state], fn -> true end)
-    Requests.statement(@job_insert, ["oban_jobs"], call)
+    Requests.record_statement(@job_insert_sql, ["oban_jobs"], call)
     Requests.outside_request(run)
   end
 
@@ -375,12 +383,12 @@ defmodule Netsplit.Record.Calls do
   @doc "Runs `body` so that its statements belong to no call and no request."
   @spec without_recording((() -> result)) :: result when result: term
   def without_recording(body) do
-    call = Process.put(@key, :suspended)
+    call = Process.put(@current_call_key, :suspended)
 
     try do
       body.()
     after
-      if call, do: Process.put(@key, call), else: Process.delete(@key)
+      if call, do: Process.put(@current_call_key, call), else: Process.delete(@current_call_key)
     end
   end
 
@@ -389,8 +397,8 @@ defmodule Netsplit.Record.Calls do
   """
   @spec hand_over() :: map | nil
   def hand_over do
-    case Process.get(@key) do
-      %{stack: [_]} = call -> Process.put(@key, Map.put(call, :handed_over, true))
+    case Process.get(@current_call_key) do
+      %{stack: [_]} = call -> Process.put(@current_call_key, Map.put(call, :handed_over, true))
       _ -> nil
     end
   end
@@ -398,18 +406,26 @@ defmodule Netsplit.Record.Calls do
   @doc "Continues the recording from `hand_over/0` as part of the current outermost call."
   @spec take_over(map | nil) :: term
   def take_over(begun) do
-    with %{} <- begun, %{stack: [_]} = call <- Process.get(@key) do
-      Process.put(@key, :suspended)
-      args = if begun.state, do: Arguments.detach(call.args, begun.repo), else: call.args
-      Answers.open(begun.id)
-      Process.put(@key, %{begun | args: args})
+    with %{} <- begun, %{stack: [_]} = call <- Process.get(@current_call_key) do
+      Process.put(@current_call_key, :suspended)
+
+      args =
+        if begun.state, do: Arguments.to_row_references(call.args, begun.repo), else: call.args
+
+      Answers.set_current_call(begun.id)
+      Process.put(@current_call_key, %{begun | args: args})
     end
   end
 
-  defp update(fun), do: with(%{} = call <- Process.get(@key), do: Process.put(@key, fun.(call)))
+  defp update_current_call(fun),
+    do:
+      with(
+        %{} = call <- Process.get(@current_call_key),
+        do: Process.put(@current_call_key, fun.(call))
+      )
 
-  defp finish(call, refusal) do
-    %{function: {module, name}, args: args} = call = save(call)
+  defp log_call(call, refusal) do
+    %{function: {module, name}, args: args} = call = ensure_snapshot(call)
     check = call.check || %{statements: [], count: 0}
 
     entry = %{
@@ -420,7 +436,7 @@ defmodule Netsplit.Record.Calls do
       arity: Arguments.arity(args),
       refusal: refusal,
       job: call.job,
-      enclosedBy: Requests.in_transaction(),
+      enclosedBy: Requests.id_if_in_transaction(),
       mayBeReader: Map.has_key?(call, :unsure),
       caller: Writes.calling_library(),
       statements: Enum.reverse(call.statements ++ check.statements),
@@ -432,8 +448,8 @@ defmodule Netsplit.Record.Calls do
       writers: for({m, f} <- call.writers, do: "#{inspect(m)}.#{f}")
     }
 
-    Log.call(module, entry |> Map.merge(arguments(args, call)) |> Map.merge(call.state))
-    Enum.each(call.writers, &Log.note_called(elem(&1, 0)))
+    Log.log_call(module, entry |> Map.merge(argument_fields(args, call)) |> Map.merge(call.state))
+    Enum.each(call.writers, &Log.mark_called(elem(&1, 0)))
     Writes.mark_logged(call.writes)
   end
 
@@ -446,10 +462,10 @@ defmodule Netsplit.Record.Calls do
         do: %{moment | after: moment.after + earlier}
   end
 
-  defp arguments(args, %{check: check} = call) do
+  defp argument_fields(args, %{check: check} = call) do
     args = Fakes.without_pids(args)
     all = [args, check[:args]]
-    dictionary = call.dictionary |> Enum.map(&Fakes.without_pids/1) |> Dictionary.portable()
+    dictionary = call.dictionary |> Enum.map(&Fakes.without_pids/1) |> Dictionary.keep_portable()
 
     cond do
       not Arguments.portable?(all) ->
@@ -463,14 +479,14 @@ defmodule Netsplit.Record.Calls do
       true ->
         %{
           arguments:
-            Log.store(
+            Log.store_blob(
               :erlang.term_to_binary(with_dictionary(with_check(args, check), dictionary))
             ),
           identifiers: Arguments.identifiers([all, dictionary]),
           dictionaryText: Dictionary.source(dictionary),
-          loads: Arguments.tables(args),
+          loads: Arguments.referenced_tables(args),
           argumentsText: Arguments.source(args),
-          check: check && describe(check)
+          check: check && describe_check(check)
         }
     end
   end
@@ -483,7 +499,7 @@ defmodule Netsplit.Record.Calls do
   defp with_check(args, %{function: {module, name}} = check),
     do: %Checked{check: {module, name, check.args}, empty: check.result, arguments: args}
 
-  defp describe(%{function: {module, name}, args: args, result: result}) do
+  defp describe_check(%{function: {module, name}, args: args, result: result}) do
     %{
       name: "#{inspect(module)}.#{name}",
       arity: length(args),

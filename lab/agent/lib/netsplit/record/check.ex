@@ -6,26 +6,31 @@ defmodule Netsplit.Record.Check do
 
   alias Netsplit.Record.{Arguments, Log, Modules}
 
-  @key :netsplit_recorded_check
+  @last_lookup_key :netsplit_recorded_check
 
   @doc "`callers` are the modules of the application that can reach a Repo."
   @spec init([module]) :: :ok
   def init(callers), do: :persistent_term.put(__MODULE__, MapSet.new(callers))
 
   @doc "Remembers an outermost call whose queries found nothing, until this process next writes."
-  @spec note(map, term) :: term
-  def note(%{writers: [], count: count} = call, result) when count > 0 do
+  @spec track_lookup(map, term) :: term
+  def track_lookup(%{writers: [], count: count} = call, result) when count > 0 do
     caller = if empty?(result) and Arguments.portable?(call.args), do: caller()
 
     cond do
-      caller -> Process.put(@key, Map.merge(call, %{caller: caller, result: result}))
-      Process.get(@key)[:function] == call.function -> Process.delete(@key)
-      true -> nil
+      caller ->
+        Process.put(@last_lookup_key, Map.merge(call, %{caller: caller, result: result}))
+
+      Process.get(@last_lookup_key)[:function] == call.function ->
+        Process.delete(@last_lookup_key)
+
+      true ->
+        nil
     end
   end
 
-  def note(%{writers: []}, _result), do: nil
-  def note(_write, _result), do: Process.delete(@key)
+  def track_lookup(%{writers: []}, _result), do: nil
+  def track_lookup(_write, _result), do: Process.delete(@last_lookup_key)
 
   defp empty?({:error, reason}), do: is_atom(reason)
   defp empty?(result), do: result in [nil, false, [], :error]
@@ -38,8 +43,8 @@ defmodule Netsplit.Record.Check do
   @doc "Returns the remembered lookup, if its caller branches on the result to call `write`."
   @spec lookup_guarding({module, atom}) :: map | nil
   def lookup_guarding(write) do
-    with %{caller: caller, function: function} = check <- Process.get(@key) do
-      branches? = fn -> Modules.branches?(caller, function, write) end
+    with %{caller: caller, function: function} = check <- Process.get(@last_lookup_key) do
+      branches? = fn -> Modules.writes_in_branch?(caller, function, write) end
       if Log.memoize({caller, function, write}, branches?), do: check
     end
   end

@@ -4,8 +4,8 @@ defmodule Netsplit.Record.Dictionary do
   alias Netsplit.Record.Arguments
 
   # Prefixes of keys that belong to the runtime, ExUnit and libraries.
-  @foreign_prefixes ~w($ netsplit rand_seed random_seed logger_ elixir_ ex_unit plug_ phoenix_ oban_ ash_)
-  @libraries ~w(Netsplit ExUnit Logger Kernel Code Mix Task DBConnection Ecto Plug Phoenix Mox Req Oban Ash)
+  @library_key_prefixes ~w($ netsplit rand_seed random_seed logger_ elixir_ ex_unit plug_ phoenix_ oban_ ash_)
+  @library_namespaces ~w(Netsplit ExUnit Logger Kernel Code Mix Task DBConnection Ecto Plug Phoenix Mox Req Oban Ash)
   @max_bytes 20_000
 
   @doc """
@@ -13,11 +13,11 @@ defmodule Netsplit.Record.Dictionary do
   calls, so each call would be twice the size of the last.
   """
   @spec app_entries() :: [{term, term}]
-  def app_entries, do: Enum.reject(Process.get(), &foreign?(elem(&1, 0)))
+  def app_entries, do: Enum.reject(Process.get(), &library_key?(elem(&1, 0)))
 
   @doc "Keeps the entries that are small enough and valid on another node."
-  @spec portable([{term, term}]) :: [{term, term}]
-  def portable(entries) do
+  @spec keep_portable([{term, term}]) :: [{term, term}]
+  def keep_portable(entries) do
     for {key, value} <- Enum.sort_by(entries, &elem(&1, 0)),
         entry = {key, repo_pid_to_name(key, value)},
         :erlang.external_size(entry) <= @max_bytes and Arguments.portable?(entry),
@@ -28,16 +28,16 @@ defmodule Netsplit.Record.Dictionary do
         do: entry
   end
 
-  defp foreign?(key) when tuple_size(key) > 0, do: foreign?(elem(key, 0))
+  defp library_key?(key) when tuple_size(key) > 0, do: library_key?(elem(key, 0))
 
-  defp foreign?(key) when is_atom(key) do
+  defp library_key?(key) when is_atom(key) do
     case String.split(Atom.to_string(key), ".") do
-      ["Elixir", root | _] -> root in @libraries
-      [name | _] -> String.starts_with?(name, @foreign_prefixes)
+      ["Elixir", root | _] -> root in @library_namespaces
+      [name | _] -> String.starts_with?(name, @library_key_prefixes)
     end
   end
 
-  defp foreign?(_key), do: false
+  defp library_key?(_key), do: false
 
   defp repo_pid_to_name({_repo, :dynamic_repo}, pid) when is_pid(pid) and node(pid) == node() do
     case Process.info(pid, :registered_name) do
@@ -50,12 +50,12 @@ defmodule Netsplit.Record.Dictionary do
 
   @doc "Returns Elixir source that restores each printable entry."
   @spec source([{term, term}]) :: String.t()
-  def source(entries), do: Enum.map_join(entries, &line/1)
+  def source(entries), do: Enum.map_join(entries, &entry_source/1)
 
-  defp line({{repo, :dynamic_repo}, name}) when is_atom(repo) and is_atom(name),
+  defp entry_source({{repo, :dynamic_repo}, name}) when is_atom(repo) and is_atom(name),
     do: "#{inspect(repo)}.put_dynamic_repo(#{inspect(name)})\n"
 
-  defp line({key, value}) do
+  defp entry_source({key, value}) do
     text = Arguments.source([{key, value}])
     text && "Process.put(#{String.slice(text, 1..-2//1)})\n"
   end

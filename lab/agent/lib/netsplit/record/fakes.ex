@@ -56,7 +56,7 @@ defmodule Netsplit.Record.Fakes do
 
     with false <- Patch.wrapped?(module),
          true <- origin != :own or TestOnly.test_only?(module, :persistent_term.get(__MODULE__)),
-         [_ | _] = functions <- Functions.of(File.read!(path)) do
+         [_ | _] = functions <- Functions.analyze(File.read!(path)) do
       for {{name, arity}, facts} <- functions,
           do: put({:function, {module, name, arity}}, Map.put(facts, :compiled?, file == nil))
 
@@ -100,7 +100,7 @@ defmodule Netsplit.Record.Fakes do
     {:module, module} = Function.info(original, :module)
     ask = fn -> apply(original, arguments) end
 
-    if Process.get(@in_fake_key) || own_process?(module) || not Answers.in_call?() do
+    if Process.get(@in_fake_key) || in_fake_process?(module) || not Answers.in_call?() do
       ask.()
     else
       Process.put(@in_fake_key, true)
@@ -113,14 +113,14 @@ defmodule Netsplit.Record.Fakes do
     end
   end
 
-  defp own_process?(module), do: match?({^module, _, _}, Process.get(:"$initial_call"))
+  defp in_fake_process?(module), do: match?({^module, _, _}, Process.get(:"$initial_call"))
 
   defp record_call({module, name, _} = key, arguments, ask) do
     facts = get({:function, key})
     sample = if facts.acts? and get({:sample, key}) == nil, do: Repeats.sample(module, arguments)
     :ets.insert_new(__MODULE__, {{:counts, key}, counts_option(facts, name, arguments)})
     statements = Calls.statement_count()
-    crossing = Outside.call(Tuple.to_list(key) ++ [arguments], get({:counts, key}))
+    crossing = Outside.describe_mock_call(Tuple.to_list(key) ++ [arguments], get({:counts, key}))
 
     try do
       Netsplit.Record.Outside.record_call(crossing, ask, & &1)
@@ -152,22 +152,25 @@ defmodule Netsplit.Record.Fakes do
 
   defp counts_option(_facts, _name, _arguments), do: nil
 
-  @doc "Writes `t:Netsplit.Fake.t/0` of each function for the nodes, and returns their source for race files."
+  @doc """
+  Saves a `t:Netsplit.Fake.t/0` per replayable function for the nodes. Returns the same data as
+  source text, for race files.
+  """
   @spec finish() :: [map]
   def finish do
-    repeats = Repeats.try_all(all(:sample))
+    repeats = Repeats.probe_repeats(entries_of_kind(:sample))
 
     fakes =
-      for {key, facts} <- all(:function),
+      for {key, facts} <- entries_of_kind(:function),
           get({:runs, key}) == nil and repeats[key] != :lock,
-          do: {key, facts, describe(key, facts, Map.get(repeats, key, []))}
+          do: {key, facts, build_fake(key, facts, Map.get(repeats, key, []))}
 
     table = Map.new(fakes, fn {key, _, fake} -> {key, fake} end)
     Log.write(["code", "fakes"], :erlang.term_to_binary(table))
-    Enum.map(fakes, &source/1)
+    Enum.map(fakes, &fake_source/1)
   end
 
-  defp describe({module, name, arity} = key, facts, repeats) do
+  defp build_fake({module, name, arity} = key, facts, repeats) do
     arguments = List.duplicate(nil, arity)
 
     counts =
@@ -183,7 +186,7 @@ defmodule Netsplit.Record.Fakes do
     %{options: options, usual: usual, pure?: facts.pure?, replayed?: not (facts.pure? and reads?)}
   end
 
-  defp source({{module, name, arity}, facts, fake}) do
+  defp fake_source({{module, name, arity}, facts, fake}) do
     %{
       owner: inspect(module),
       function: inspect(name),
@@ -195,7 +198,7 @@ defmodule Netsplit.Record.Fakes do
     }
   end
 
-  defp all(kind),
+  defp entries_of_kind(kind),
     do: Enum.sort(:ets.select(__MODULE__, [{{{kind, :"$1"}, :"$2"}, [], [{{:"$1", :"$2"}}]}]))
 
   defp put(key, value), do: :ets.insert(__MODULE__, {key, value})

@@ -24,8 +24,8 @@ defmodule Netsplit.Record.Log do
     :ok
   end
 
-  @spec event(String.t(), map) :: :ok
-  def event(type, fields) do
+  @spec log_event(String.t(), map) :: :ok
+  def log_event(type, fields) do
     line = [Netsplit.JSON.encode(Map.put(fields, :type, type)), ?\n]
     append(:log, line)
   end
@@ -35,14 +35,14 @@ defmodule Netsplit.Record.Log do
     :ok = Agent.get(__MODULE__, &:file.write(&1[file], bytes), :infinity)
   end
 
-  @spec call(module, map) :: :ok
-  def call(module, fields) do
-    note_called(module)
-    event("call", fields)
+  @spec log_call(module, map) :: :ok
+  def log_call(module, fields) do
+    mark_called(module)
+    log_event("call", fields)
   end
 
-  @spec note_called(module) :: true
-  def note_called(module), do: :ets.insert(__MODULE__, {{:called, module}})
+  @spec mark_called(module) :: true
+  def mark_called(module), do: :ets.insert(__MODULE__, {{:called, module}})
 
   @spec count(term, integer) :: integer
   def count(key, n), do: :ets.update_counter(__MODULE__, {:count, key}, n, {{:count, key}, 0})
@@ -56,11 +56,11 @@ defmodule Netsplit.Record.Log do
   def called?(module), do: :ets.member(__MODULE__, {:called, module})
 
   @doc "Returns the id of an SQL statement, and logs its text on first use."
-  @spec statement(String.t()) :: pos_integer
-  def statement(sql) do
+  @spec statement_id(String.t()) :: pos_integer
+  def statement_id(sql) do
     memoize({:statement, sql}, fn ->
       id = :ets.update_counter(__MODULE__, :next_statement, 1)
-      tap(id, &event("statement", %{id: &1, sql: sql}))
+      tap(id, &log_event("statement", %{id: &1, sql: sql}))
     end)
   end
 
@@ -73,9 +73,9 @@ defmodule Netsplit.Record.Log do
     end
   end
 
-  @doc "Adds content to `data.pack` and returns its name."
-  @spec store(iodata) :: String.t()
-  def store(content) do
+  @doc "Adds content to `data.pack` once, and returns its MD5 in hex as its id."
+  @spec store_blob(iodata) :: String.t()
+  def store_blob(content) do
     md5 = :erlang.md5(content)
 
     memoize({:stored, md5}, fn ->

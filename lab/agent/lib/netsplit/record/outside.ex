@@ -33,8 +33,8 @@ defmodule Netsplit.Record.Outside do
   Whether a call that changed no row is still worth racing. A second call sees the same rows, so
   only an in-memory guard or a provider lookup could stop it from repeating an external effect.
   """
-  @spec guarded?(module, [map]) :: boolean
-  def guarded?(module, timeline) do
+  @spec has_guarded_effect?(module, [map]) :: boolean
+  def has_guarded_effect?(module, timeline) do
     in_memory? = module in :persistent_term.get(__MODULE__)
     Enum.any?(timeline, &(&1[:sought] || (in_memory? and is_map_key(&1, :table))))
   end
@@ -43,7 +43,7 @@ defmodule Netsplit.Record.Outside do
   @spec mail(atom, list, function) :: term
   def mail(_name, arguments, original) do
     Outside.track_nesting(fn outermost? ->
-      if outermost?, do: Calls.note(%{kind: :mail, table: Outside.mail_table()})
+      if outermost?, do: Calls.record_effect(%{kind: :mail, table: Outside.mail_table()})
       apply(original, arguments)
     end)
   end
@@ -51,7 +51,12 @@ defmodule Netsplit.Record.Outside do
   @doc false
   @spec mox(atom, list, function) :: term
   def mox(:__dispatch__, arguments, original),
-    do: record_call(Outside.call(arguments), fn -> apply(original, arguments) end, & &1)
+    do:
+      record_call(
+        Outside.describe_mock_call(arguments),
+        fn -> apply(original, arguments) end,
+        & &1
+      )
 
   # Save the mock's code for the nodes here, because compiler tracers do not see mocks.
   def mox(:define_mock_module, arguments, original) do
@@ -66,7 +71,7 @@ defmodule Netsplit.Record.Outside do
   def request(_name, arguments, original),
     do:
       record_call(
-        Outside.request(arguments),
+        Outside.describe_request(arguments),
         fn -> apply(original, arguments) end,
         &Outside.response/1
       )
@@ -84,18 +89,25 @@ defmodule Netsplit.Record.Outside do
         ask.()
       catch
         kind, reason ->
-          unless Outside.unstubbed?(reason), do: Answers.add(crossing, {kind, reason})
+          unless Outside.unstubbed?(reason), do: Answers.record_result(crossing, {kind, reason})
           :erlang.raise(kind, reason, __STACKTRACE__)
       else
         answer ->
           if outermost? and meaning.kind != :reads and not Answer.refusal?(plain.(answer)),
-            do: Calls.note(%{kind: :provider, table: Outside.table(crossing), sought: sought?})
+            do:
+              Calls.record_effect(%{
+                kind: :provider,
+                table: Outside.effect_table(crossing),
+                sought: sought?
+              })
 
           if meaning.kind == :reads and Answer.empty?(plain.(answer)),
             do: Process.put(__MODULE__, meaning.nouns)
 
           # A stub that changes rows cannot be replayed from its result alone.
-          if Calls.write_count() == writes, do: Answers.add(crossing, {:returned, plain.(answer)})
+          if Calls.write_count() == writes,
+            do: Answers.record_result(crossing, {:returned, plain.(answer)})
+
           answer
       end
     end)

@@ -1,7 +1,7 @@
 defmodule Netsplit.Record.Plugs do
   @moduledoc """
-  Wraps the plugs at which the tests' requests enter. To compile every router and controller again
-  would be slow, so one is wrapped only when test code turns out to call it.
+  Wraps the plugs that receive the tests' requests. Recompiling every router and controller would
+  be slow, so plugs other than endpoints are wrapped only if test code calls them.
   """
 
   alias Netsplit.{Patch, Rewrite}
@@ -15,7 +15,7 @@ defmodule Netsplit.Record.Plugs do
           info <- own -- wrapped,
           {:call, 2} in info.exports,
           into: %{},
-          do: {info.module, entries(info)}
+          do: {info.module, entry_functions(info)}
 
     :persistent_term.put(__MODULE__, plugs)
     {:ok, _} = Agent.start(fn -> plugs end, name: __MODULE__)
@@ -29,7 +29,7 @@ defmodule Netsplit.Record.Plugs do
     :ok
   end
 
-  defp entries(%{exports: exports}) do
+  defp entry_functions(%{exports: exports}) do
     if {:action, 2} in exports,
       do: for({name, 2} <- exports, Modules.ordinary_name?(name), do: {name, 2}),
       else: [call: 2]
@@ -47,11 +47,11 @@ defmodule Netsplit.Record.Plugs do
 
   defp wrap({module, name, arity}) do
     if {name, arity} in Map.get(:persistent_term.get(__MODULE__), module, []),
-      do: Agent.update(__MODULE__, &load(&1, module), :infinity),
+      do: Agent.update(__MODULE__, &wrap_if_pending(&1, module), :infinity),
       else: :ok
   end
 
-  defp load(pending, module) do
+  defp wrap_if_pending(pending, module) do
     with %{^module => functions} <- pending,
          do: Patch.load(module, functions, {Requests, :plug}, :code.which(module))
 

@@ -1,5 +1,7 @@
 defmodule Netsplit.Record.Progress do
-  @moduledoc "Tells the CLI of each test that has run, whichever formatters the project uses."
+  @moduledoc """
+  Reports each passed or failed test to the CLI, whichever formatters the project uses.
+  """
 
   @spec start(map) :: :ok
   def start(_),

@@ -24,22 +24,22 @@ defmodule Netsplit.Record.State do
   @spec save(module) :: map
   def save(used) do
     %{queries: queries, baseline: baseline, max: max} = :persistent_term.get(__MODULE__)
-    parts = for {id, repos, sql} <- queries, do: {id, read(repos, used, sql)}
+    parts = for {id, repos, sql} <- queries, do: {id, read_snapshot(repos, used, sql)}
     size = parts |> Enum.map(&byte_size(elem(&1, 1) || "")) |> Enum.sum()
 
     if size > max do
       %{skipped: "too-many-rows"}
     else
-      snapshot = for {id, text} <- parts, text, into: %{}, do: {id, Log.store(text)}
+      snapshot = for {id, text} <- parts, text, into: %{}, do: {id, Log.store_blob(text)}
 
       %{snapshot: snapshot, size: size, time: System.os_time(:millisecond)}
-      |> Map.merge(environment(baseline))
+      |> Map.merge(save_environment(baseline))
     end
   catch
     _, _ -> %{skipped: "unreadable-state"}
   end
 
-  defp read([first | _] = repos, used, sql) do
+  defp read_snapshot([first | _] = repos, used, sql) do
     if used in repos do
       query(used, sql)
     else
@@ -60,7 +60,7 @@ defmodule Netsplit.Record.State do
   end
 
   # Saves the settings that differ from the initial configuration, such as a test's feature flags.
-  defp environment(baseline) do
+  defp save_environment(baseline) do
     own = Netsplit.Node.project().applications
 
     {kept, lost} =
@@ -79,15 +79,16 @@ defmodule Netsplit.Record.State do
     # provider.
     if test_double?(lost),
       do: %{skipped: "process-argument"},
-      else: %{environment: Log.store(:erlang.term_to_binary(changes)), environmentText: text}
+      else: %{environment: Log.store_blob(:erlang.term_to_binary(changes)), environmentText: text}
   end
 
-  # One scan, where `Application.get_all_env/1` takes one for each application.
+  # Reads all applications' settings in one table scan. `Application.get_all_env/1` would scan
+  # once per application.
   defp settings,
     do: :ets.select(:ac_tab, [{{{:env, :"$1", :"$2"}, :"$3"}, [], [{{{{:"$1", :"$2"}}, :"$3"}}]}])
 
-  # Whether a setting contains a mock, stub or fake. A library's may, as with
-  # `Req.default_options/1`.
+  # Whether a setting contains a mock, stub or fake. Any `:plug` or `:adapter` option counts, as
+  # in `Req.default_options/1`.
   defp test_double?({key, _value}) when key in [:plug, :adapter], do: true
 
   defp test_double?(name) when is_atom(name),

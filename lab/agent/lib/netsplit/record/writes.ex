@@ -10,12 +10,12 @@ defmodule Netsplit.Record.Writes do
           optional(:place) => map | nil
         }
 
-  @key :netsplit_unrecorded_call
+  @unrecorded_call_key :netsplit_unrecorded_call
   # These applications are on the stack of any write, so they never count as its origin.
   @infrastructure_apps ~w(ecto ecto_sql ecto_sqlite3 db_connection postgrex exqlite telemetry
                elixir ex_unit mix stdlib kernel erts)a
   # The VM's maximum backtrace depth. ExUnit's 20 frames end inside Ecto.
-  @depth 64
+  @backtrace_depth 64
 
   @doc "`own` are the modules of the application, without its Repos and test support."
   @spec init([Modules.t()], [Modules.t()], [module]) :: :ok
@@ -43,12 +43,14 @@ defmodule Netsplit.Record.Writes do
   """
   @spec within(mfa, boolean, (() -> result)) :: result when result: term
   def within(function, web?, body) do
-    outer = Process.put(@key, {function, if(web?, do: :web, else: :own)})
+    outer = Process.put(@unrecorded_call_key, {function, if(web?, do: :web, else: :own)})
 
     try do
       body.()
     after
-      if outer, do: Process.put(@key, outer), else: Process.delete(@key)
+      if outer,
+        do: Process.put(@unrecorded_call_key, outer),
+        else: Process.delete(@unrecorded_call_key)
     end
   end
 
@@ -57,7 +59,7 @@ defmodule Netsplit.Record.Writes do
   """
   @spec count_pending({module, atom, arity | nil}, [String.t()]) :: write
   def count_pending({module, name, arity}, tables) do
-    Log.note_called(module)
+    Log.mark_called(module)
     name = Enum.join(["#{inspect(module)}.#{name}" | List.wrap(arity)], "/")
     write = %{reason: :raised, name: name, tables: tables}
     tap(write, &Log.count(&1, 1))
@@ -69,11 +71,11 @@ defmodule Netsplit.Record.Writes do
   @doc "Counts a write that this process made outside a recorded call."
   @spec count_unrecorded(:test | :startup | :process, [String.t()]) :: write
   def count_unrecorded(process, tables) do
-    frames = Enum.flat_map(stack(), &classify/1)
+    frames = Enum.flat_map(stack(), &classify_frame/1)
 
     write =
-      case Actions.current() do
-        nil -> explain(frames, process)
+      case Actions.current_action() do
+        nil -> unrecorded_reason(frames, process)
         :fixture -> Map.put(where_in_test(frames), :reason, :fixture)
         action -> Map.put(action_reason(process), :name, Netsplit.Actions.name(action))
       end
@@ -89,7 +91,7 @@ defmodule Netsplit.Record.Writes do
     location_fields(kind, frame)
   end
 
-  defp explain(frames, process) do
+  defp unrecorded_reason(frames, process) do
     {inner, rest} = Enum.split_while(frames, &match?({:library, _}, &1))
     {kind, frame} = List.first(rest, {nil, nil})
     caller = Enum.find(rest, &(elem(&1, 0) != :own))
@@ -113,8 +115,8 @@ defmodule Netsplit.Record.Writes do
   """
   @spec calling_library() :: String.t() | nil
   def calling_library do
-    with nil <- Actions.current(),
-         {:library, name} <- Enum.find_value(stack(), &List.first(classify(&1))),
+    with nil <- Actions.current_action(),
+         {:library, name} <- Enum.find_value(stack(), &List.first(classify_frame(&1))),
          do: name,
          else: (_ -> nil)
   end
@@ -122,28 +124,28 @@ defmodule Netsplit.Record.Writes do
   defp library_reason({:library, name}), do: %{reason: :library, library: name}
 
   defp stack do
-    :erlang.system_flag(:backtrace_depth, @depth)
+    :erlang.system_flag(:backtrace_depth, @backtrace_depth)
     elem(Process.info(self(), :current_stacktrace), 1)
   end
 
-  defp classify({__MODULE__, :within, _, _}) do
-    {{module, name, arity}, kind} = Process.get(@key)
+  defp classify_frame({__MODULE__, :within, _, _}) do
+    {{module, name, arity}, kind} = Process.get(@unrecorded_call_key)
     [{kind, {module, name, arity, []}}]
   end
 
-  defp classify({module, _, _, at} = frame) do
+  defp classify_frame({module, _, _, at} = frame) do
     %{kinds: kinds, called: called} = :persistent_term.get(__MODULE__)
 
     cond do
       kinds[module] == :vendored -> [{:library, "vendored code"}]
       kind = kinds[module] -> [{kind, frame}]
       :lists.suffix(~c".exs", at[:file] || []) -> [{:test, frame}]
-      true -> Log.memoize({:library, module}, fn -> library(module, called) end)
+      true -> Log.memoize({:library, module}, fn -> classify_library_module(module, called) end)
     end
   end
 
   # Ignores libraries that the application never calls, such as ExMachina: they only set up tests.
-  defp library(module, called) do
+  defp classify_library_module(module, called) do
     with {:ok, name} when name not in @infrastructure_apps <-
            :application.get_application(module),
          false <- module in :persistent_term.get(__MODULE__).repos,
@@ -157,25 +159,25 @@ defmodule Netsplit.Record.Writes do
   defp location_fields(nil, nil),
     do: %{place: place_in_test(List.last(Process.get(:"$callers", []), self()))}
 
-  defp location_fields(:test, frame), do: %{place: place(frame)}
+  defp location_fields(:test, frame), do: %{place: frame_location(frame)}
 
   defp location_fields(_own, {module, function, arity, _} = frame) do
-    Log.note_called(module)
+    Log.mark_called(module)
     name = String.replace(Exception.format_mfa(module, function, arity), ~r/^.* in /, "")
-    %{name: name, place: place(frame)}
+    %{name: name, place: frame_location(frame)}
   end
 
   # Returns nil if the frame refers to another file, as macro-generated code may.
-  defp place({module, _, _, at}) do
-    source = Log.memoize({:source, module}, fn -> source(module) end)
+  defp frame_location({module, _, _, at}) do
+    source = Log.memoize({:source, module}, fn -> source_path(module) end)
 
     if (at[:line] || 0) > 0 and Path.basename(to_string(at[:file])) == Path.basename(source),
-      do: %{path: Modules.relative(source), line: at[:line]}
+      do: %{path: Modules.relative_path(source), line: at[:line]}
   end
 
   # Prefer the BEAM file, since a wrapped module has lost its source path. Test modules have no
   # such file.
-  defp source(module) do
+  defp source_path(module) do
     case :code.get_object_code(module) do
       {_, beam, _} ->
         {:ok, {_, [compile_info: info]}} = :beam_lib.chunks(beam, [:compile_info])
@@ -195,7 +197,9 @@ defmodule Netsplit.Record.Writes do
 
         if String.ends_with?(file, "_test.exs") do
           path =
-            Log.memoize({:test_file, module, file}, fn -> Modules.relative(Path.expand(file)) end)
+            Log.memoize({:test_file, module, file}, fn ->
+              Modules.relative_path(Path.expand(file))
+            end)
 
           %{path: path, line: at[:line]}
         end
@@ -203,7 +207,7 @@ defmodule Netsplit.Record.Writes do
     end
   end
 
-  @doc "Each kind of write, with the number of its `statements`."
+  @doc "Returns the distinct writes outside logged calls, each with a `statements` count."
   @spec all() :: [map]
   def all, do: for({write, n} <- Log.counts(), do: Map.put(write, :statements, n))
 end

@@ -4,50 +4,57 @@ defmodule Netsplit.Steps.Calls do
   alias Netsplit.Drill.Text
   alias Netsplit.Steps.{Program, State, Stores}
 
-  @live Phoenix.LiveViewTest
-  @channel Phoenix.ChannelTest
+  @live_view_test Phoenix.LiveViewTest
+  @channel_test Phoenix.ChannelTest
 
   @doc """
   Returns the call's step kind, `:start` if it starts a process, `:patch` if it replaces code, or
-  nil.
+  nil. The step kind `:look` means that the test inspects or sets up state directly.
   """
-  @spec kind(mfa) :: atom
-  def kind({Phoenix.ConnTest, :dispatch, _}), do: :request
-  def kind({Absinthe, f, _}) when f in [:run, :run!], do: :request
-  def kind({@live, f, _}) when f in [:__live__, :__isolated__], do: :mount
+  @spec step_kind(mfa) :: atom
+  def step_kind({Phoenix.ConnTest, :dispatch, _}), do: :request
+  def step_kind({Absinthe, f, _}) when f in [:run, :run!], do: :request
+  def step_kind({@live_view_test, f, _}) when f in [:__live__, :__isolated__], do: :mount
 
-  def kind({@channel, f, _}) when f in [:join, :subscribe_and_join, :subscribe_and_join!],
-    do: :mount
+  def step_kind({@channel_test, f, _})
+      when f in [:join, :subscribe_and_join, :subscribe_and_join!],
+      do: :mount
 
-  def kind({@channel, f, _}) when f in [:push, :leave, :close], do: :event
-  def kind({@live, f, _}) when f in [:render, :live_redirect, :has_element?], do: :event
-  def kind({@live, f, _}), do: if(String.starts_with?("#{f}", "render_"), do: :event)
+  def step_kind({@channel_test, f, _}) when f in [:push, :leave, :close], do: :event
 
-  def kind({m, f, _}) when {m, f} in [{Oban.Testing, :perform_job}, {Oban, :drain_queue}],
+  def step_kind({@live_view_test, f, _}) when f in [:render, :live_redirect, :has_element?],
+    do: :event
+
+  def step_kind({@live_view_test, f, _}),
+    do: if(String.starts_with?("#{f}", "render_"), do: :event)
+
+  def step_kind({m, f, _}) when {m, f} in [{Oban.Testing, :perform_job}, {Oban, :drain_queue}],
     do: :job
 
-  def kind({Phoenix.PubSub, :subscribe, _}), do: :call
-  def kind({ExUnit.Callbacks, f, _}), do: if(String.starts_with?("#{f}", "start_"), do: :start)
+  def step_kind({Phoenix.PubSub, :subscribe, _}), do: :call
 
-  def kind({m, f, _}) when m in [:meck, Mock, Mimic, Patch, Repatch, ExVCR.Mock],
+  def step_kind({ExUnit.Callbacks, f, _}),
+    do: if(String.starts_with?("#{f}", "start_"), do: :start)
+
+  def step_kind({m, f, _}) when m in [:meck, Mock, Mimic, Patch, Repatch, ExVCR.Mock],
     do: if(not String.starts_with?("#{f}", ["verify", "set_mimic"]), do: :patch)
 
-  def kind({m, f, _})
+  def step_kind({m, f, _})
       when {m, f} in [{:sys, :get_state}, {:sys, :replace_state}, {Process, :info}],
       do: :look
 
-  def kind({m, _, _}) when m in [Application, File, :file], do: nil
+  def step_kind({m, _, _}) when m in [Application, File, :file], do: nil
 
-  def kind({module, function, _}) do
+  def step_kind({module, function, _}) do
     cond do
-      Program.file(module) ->
+      Program.app_source_path(module) ->
         app_call_kind(module, function)
 
       function == :start_link and
-          (module == Registry or Netsplit.Steps.Libraries.of(module) != nil) ->
+          (module == Registry or Netsplit.Steps.Libraries.stateful_dependency(module) != nil) ->
         :start
 
-      Stores.family(module, function) not in [nil, :start, :repo, :source, :publish] ->
+      Stores.call_category(module, function) not in [nil, :start, :repo, :source, :publish] ->
         :look
 
       true ->
@@ -71,15 +78,16 @@ defmodule Netsplit.Steps.Calls do
           :text => String.t(),
           optional(:file) => term
         }
-  def describe(:request, _, :dispatch, [_, _, method, path | _]), do: request(method, path)
+  def describe(:request, _, :dispatch, [_, _, method, path | _]),
+    do: describe_request(method, path)
 
   def describe(_, _, :call, [%{__struct__: Plug.Conn} = conn, _]),
-    do: request(conn.method, conn.request_path)
+    do: describe_request(conn.method, conn.request_path)
 
-  def describe(:mount, @live, :__live__, [conn | _]),
+  def describe(:mount, @live_view_test, :__live__, [conn | _]),
     do: %{kind: :mount, text: "the mount of #{conn.request_path}"}
 
-  def describe(:mount, @channel, _, arguments),
+  def describe(:mount, @channel_test, _, arguments),
     do: %{kind: :mount, text: "the join of #{Enum.find(arguments, &is_binary/1)}"}
 
   def describe(:event, _, function, [first | rest]) do
@@ -94,17 +102,22 @@ defmodule Netsplit.Steps.Calls do
 
   def describe(kind, module, function, arguments) do
     text = Exception.format_mfa(module, function, length(arguments))
-    %{kind: kind, text: text, file: Program.file(module)}
+    %{kind: kind, text: text, file: Program.app_source_path(module)}
   end
 
-  defp request(method, path) do
+  defp describe_request(method, path) do
     [path | _] = String.split(to_string(path), "?")
     %{kind: :request, text: "#{String.upcase(to_string(method))} #{Text.shorten(path, 60)}"}
   end
 
-  @spec answer(atom, term) :: String.t() | nil
-  def answer(_, %{__struct__: Plug.Conn, status: status}), do: status && to_string(status)
-  def answer(kind, {:error, _} = error) when kind in [:mount, :event], do: answer(:call, error)
-  def answer(kind, _) when kind in [:mount, :event, :look], do: nil
-  def answer(_, value), do: Text.one_line(inspect(value, limit: 4, printable_limit: 60), 80)
+  @spec format_result(atom, term) :: String.t() | nil
+  def format_result(_, %{__struct__: Plug.Conn, status: status}), do: status && to_string(status)
+
+  def format_result(kind, {:error, _} = error) when kind in [:mount, :event],
+    do: format_result(:call, error)
+
+  def format_result(kind, _) when kind in [:mount, :event, :look], do: nil
+
+  def format_result(_, value),
+    do: Text.one_line(inspect(value, limit: 4, printable_limit: 60), 80)
 end

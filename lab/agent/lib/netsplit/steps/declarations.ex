@@ -1,10 +1,12 @@
 defmodule Netsplit.Steps.Declarations do
-  @moduledoc "Where a store is declared: the call that created it, or else the line of its child spec."
+  @moduledoc """
+  Finds where each store is declared: the call that created it, or else its child spec.
+  """
 
   alias Netsplit.Steps.{Journal, Program, State}
 
-  @spec note(Journal.store()) :: term
-  def note(store) do
+  @spec record_declaration(Journal.store()) :: term
+  def record_declaration(store) do
     with %{} = place <- Program.current_location().place,
          do: State.put_new({:declared, store.name}, place)
   end

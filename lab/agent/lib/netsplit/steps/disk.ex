@@ -9,19 +9,19 @@ defmodule Netsplit.Steps.Disk do
   alias Netsplit.Record.Modules
   alias Netsplit.Steps.{Journal, Program, Restart, Sharing, State}
 
-  @reads ~w(read_file read_file_info read_link_info read_file_type list_dir)a
-  @writes ~w(write_file delete make_dir)a
+  @read_functions ~w(read_file read_file_info read_link_info read_file_type list_dir)a
+  @write_functions ~w(write_file delete make_dir)a
 
-  @spec clients() :: [module]
-  def clients,
+  @spec file_calling_modules() :: [module]
+  def file_calling_modules,
     do: [File, File.Stream, Collectable.File.Stream, Enumerable.File.Stream, Plug.Static]
 
   @spec operation?(mfa) :: boolean
   def operation?({module, function, _}),
     do: module in [:file, :prim_file, :elixir_utils] and path_access(function, [nil, []]) != []
 
-  defp path_access(function, _) when function in @reads, do: [:read]
-  defp path_access(function, _) when function in @writes, do: [:write]
+  defp path_access(function, _) when function in @read_functions, do: [:read]
+  defp path_access(function, _) when function in @write_functions, do: [:write]
   defp path_access(:copy, _), do: [:read, :write]
   defp path_access(:rename, _), do: [:read, :write]
 
@@ -73,17 +73,22 @@ defmodule Netsplit.Steps.Disk do
   defp route_app_path(name, _path, _use, :make_dir), do: name
 
   defp route_app_path(name, path, use, function) do
-    store = store(if function == :list_dir, do: path, else: Path.dirname(path))
+    store = directory_store(if function == :list_dir, do: path, else: Path.dirname(path))
 
     {here, real, absent?} =
       {node(), Files.real(path), match?({:error, _}, :file.read_file_info(path))}
 
     key = if function != :list_dir, do: :erlang.phash2(Path.basename(path))
-    Journal.touch(Map.put(store, :key, key), if(use == :read and absent?, do: :miss, else: use))
-    new? = use == :write and absent? and function != :delete and Journal.serving?()
+
+    Journal.record_access(
+      Map.put(store, :key, key),
+      if(use == :read and absent?, do: :miss, else: use)
+    )
+
+    new? = use == :write and absent? and function != :delete and Journal.serving_step?()
     if new?, do: Restart.register_cleanup({:file, :delete, [path]})
     if use == :write and Sharing.shared?(store), do: copy_later(path)
-    own = in_tree(path)
+    own = path_in_copy(path)
 
     creator =
       State.at_home(fn ->
@@ -95,7 +100,7 @@ defmodule Netsplit.Steps.Disk do
     if creator == here or Sharing.shared?(store), do: name, else: node_private_path(path)
   end
 
-  defp in_tree(path),
+  defp path_in_copy(path),
     do: if(Files.real(path) == path, do: path, else: Files.layout().tree <> Files.real(path))
 
   defp node_private_path(path) do
@@ -105,14 +110,20 @@ defmodule Netsplit.Steps.Disk do
 
   # Names the store after the first path segments. Deeper directories, and those with a digit,
   # usually belong to single records.
-  defp store(directory) do
+  defp directory_store(directory) do
     temporary = Path.relative_to(directory, System.get_env("TMPDIR"))
 
     parts =
       cond do
-        temporary != directory -> ["$TMPDIR" | Path.split(temporary)]
-        String.starts_with?(relative(directory), "..") -> Path.split(Files.real(directory))
-        true -> with ["_build", _, "lib", _ | rest] <- Path.split(relative(directory)), do: rest
+        temporary != directory ->
+          ["$TMPDIR" | Path.split(temporary)]
+
+        String.starts_with?(relative_directory(directory), "..") ->
+          Path.split(Files.real(directory))
+
+        true ->
+          with ["_build", _, "lib", _ | rest] <- Path.split(relative_directory(directory)),
+               do: rest
       end
 
     digits = Enum.map(0..9, &to_string/1)
@@ -129,13 +140,14 @@ defmodule Netsplit.Steps.Disk do
     }
   end
 
-  defp relative(directory), do: Path.dirname(Modules.relative(Path.join(directory, " ")))
+  defp relative_directory(directory),
+    do: Path.dirname(Modules.relative_path(Path.join(directory, " ")))
 
   # Defers copying to the other node until `synchronize/0`, because the file may still be open.
   defp copy_later(path) do
-    {here, real, own} = {node(), Files.real(path), in_tree(path)}
+    {here, real, own} = {node(), Files.real(path), path_in_copy(path)}
 
-    if State.paired?() and real != path,
+    if State.second_node_joined?() and real != path,
       do: State.at_home(fn -> State.put({:test, {:copy, real}}, {here, own, real}) end)
   end
 
@@ -145,14 +157,14 @@ defmodule Netsplit.Steps.Disk do
     for {from, source, real} <- State.take({:test, {:copy, :_}}),
         node <- State.nodes() -- [from] do
       content = :prim_file.read_file(source)
-      State.on(node, fn -> put(Files.layout().tree <> real, content) end)
+      State.on(node, fn -> mirror_file(Files.layout().tree <> real, content) end)
     end
   end
 
-  defp put(path, {:error, :eisdir}), do: :filelib.ensure_path(path)
-  defp put(path, {:error, _}), do: :file.delete(path)
+  defp mirror_file(path, {:error, :eisdir}), do: :filelib.ensure_path(path)
+  defp mirror_file(path, {:error, _}), do: :file.delete(path)
 
-  defp put(path, {:ok, content}) do
+  defp mirror_file(path, {:ok, content}) do
     if not :filelib.is_file(path), do: Restart.register_cleanup({:file, :delete, [path]})
     :filelib.ensure_dir(path)
     :file.write_file(path, content)

@@ -9,13 +9,13 @@ defmodule Netsplit.Steps.Gate do
 
   @spec call(module, atom, list) :: term
   def call(module, function, arguments),
-    do: intercept(Stores.family(module, function), {module, function, arguments})
+    do: intercept(Stores.call_category(module, function), {module, function, arguments})
 
   defp intercept(:repo, {_, _, arguments}), do: Sandbox.start_repo(arguments)
   defp intercept(:file, {:file, function, arguments}), do: Disk.call(:file, function, arguments)
 
   defp intercept(:source, {module, function, arguments}) do
-    Journal.touch(nil, :read)
+    Journal.record_access(nil, :read)
     apply(module, function, arguments)
   end
 
@@ -25,8 +25,8 @@ defmodule Netsplit.Steps.Gate do
     if is_atom(handle), do: alias_test_table(handle)
 
     cond do
-      is_atom(handle) or module == :dets -> note_created(Stores.table(module, name))
-      not Journal.serving?() -> note_created(register_unnamed_table(module, name, handle))
+      is_atom(handle) or module == :dets -> note_created(Stores.for_table(module, name))
+      not Journal.serving_step?() -> note_created(register_unnamed_table(module, name, handle))
       true -> nil
     end
 
@@ -34,79 +34,85 @@ defmodule Netsplit.Steps.Gate do
   end
 
   defp intercept(:start, call) do
-    result = Sharing.start(call)
+    result = Sharing.start_unless_running(call)
 
-    with {:ok, pid} when is_pid(pid) <- result, %{} = store <- Stores.server(pid) do
+    with {:ok, pid} when is_pid(pid) <- result, %{} = store <- Stores.for_server(pid) do
       if store.kind != :registry, do: note_created(store)
-      if Journal.serving?(), do: Restart.register_cleanup({Process, :exit, [pid, :kill]})
+      if Journal.serving_step?(), do: Restart.register_cleanup({Process, :exit, [pid, :kill]})
       record(store, :write, if(elem(call, 1) != :start_link, do: call))
     end
 
     with {:error, {:already_started, pid}} <- result,
-         %{} = store <- Stores.server(pid),
-         do: Journal.touch(store, :read)
+         %{} = store <- Stores.for_server(pid),
+         do: Journal.record_access(store, :read)
 
     result
   end
 
   defp intercept(:pid, {module, function, arguments} = call) do
     pid = List.last(arguments)
-    store = if function == :terminate_child and is_pid(pid), do: Stores.server(pid)
+    store = if function == :terminate_child and is_pid(pid), do: Stores.for_server(pid)
     if store, do: record(store, :write, nil)
 
-    if Sharing.any?() and is_pid(pid),
-      do: Sharing.on(node(pid), call),
+    if Sharing.any_shared?() and is_pid(pid),
+      do: Sharing.apply_on_node(node(pid), call),
       else: apply(module, function, arguments)
   end
 
   # A broadcast writes to each server whose state it changes.
   defp intercept(family, {_, function, arguments} = call) when family in [:broadcast, :publish] do
     before =
-      for store <- Stores.subscribers(arguments), do: {store, version(:server, store, function)}
+      for store <- Stores.subscribers(arguments),
+          do: {store, store_version(:server, store, function)}
 
-    result = access(family, call)
+    result = access_store(family, call)
 
     for {store, {:state, _} = old} <- before,
-        {:state, _} = now <- [version(:server, store, function)],
+        {:state, _} = now <- [store_version(:server, store, function)],
         now !== old,
         do: record(store, :write, replay_call(store, call, now))
 
     result
   end
 
-  defp intercept(family, call), do: access(family, call)
+  defp intercept(family, call), do: access_store(family, call)
 
-  defp access(family, {module, function, arguments} = call) do
-    store = Stores.of(family, module, function, arguments)
+  defp access_store(family, {module, function, arguments} = call) do
+    store = Stores.for_call(family, module, function, arguments)
 
     cond do
-      store == nil -> apply(module, function, arguments)
-      Sharing.created_by_test?(store) -> Sharing.on(State.home(), call)
-      true -> observe(family, Map.put(store, :key, Stores.key(store, call)), call)
+      store == nil ->
+        apply(module, function, arguments)
+
+      Sharing.created_by_test?(store) ->
+        Sharing.apply_on_node(State.home(), call)
+
+      true ->
+        run_and_record_access(family, Map.put(store, :key, Stores.key_hash(store, call)), call)
     end
   end
 
   # Whether a server or library call wrote is known only afterwards. A `:miss` is recorded first,
   # so that the queries it makes meanwhile are ordered after the access.
-  defp observe(family, store, {_, function, _} = call) do
+  defp run_and_record_access(family, store, {_, function, _} = call) do
     State.put({:inside, self()}, true)
     opaque? = family in [:server, :library]
-    before = version(family, store, function)
+    before = store_version(family, store, function)
 
     may_load? = family == :library or function in [:call, :get_and_update]
 
-    if may_load?, do: Journal.touch(store, :miss)
+    if may_load?, do: Journal.record_access(store, :miss)
 
     result =
       try do
         Sharing.call(family, store, call)
       catch
         kind, reason ->
-          Journal.touch(store, :miss)
+          Journal.record_access(store, :miss)
           :erlang.raise(kind, reason, __STACKTRACE__)
       end
 
-    now = version(family, store, function)
+    now = store_version(family, store, function)
     store = Map.put(store, :saw, :erlang.phash2(stable_shape(result, 3)))
 
     cond do
@@ -114,10 +120,10 @@ defmodule Netsplit.Steps.Gate do
         record(store, :write, replay_call(store, call, now))
 
       miss?(call, result) ->
-        Journal.touch(store, :miss)
+        Journal.record_access(store, :miss)
 
       true ->
-        Journal.touch(store, :read)
+        Journal.record_access(store, :read)
     end
 
     result
@@ -125,7 +131,8 @@ defmodule Netsplit.Steps.Gate do
     State.take({:inside, self()})
   end
 
-  # Reduces a result to the parts that are equal in every run, dropping ids, times and tokens.
+  # Reduces a result to parts that are usually equal between runs: atoms, small integers and
+  # sizes.
   defp stable_shape(term, _) when is_atom(term) or term in 0..10_000, do: term
   defp stable_shape(_term, 0), do: nil
 
@@ -140,15 +147,20 @@ defmodule Netsplit.Steps.Gate do
   defp miss?({:persistent_term, :get, [_, default]}, result), do: result === default
   defp miss?(_call, result), do: result in @miss_results or match?({:error, _}, result)
 
-  defp version(:library, _store, _function), do: Enum.sum(State.on_both(&Libraries.writes/0))
+  defp store_version(:library, _store, _function),
+    do: Enum.sum(State.on_both(&Libraries.write_count/0))
 
-  defp version(:server, store, function) when function != :whereis do
+  defp store_version(:server, store, function) when function != :whereis do
     with pid when is_pid(pid) and pid != self() <- Sharing.whereis(store),
          module when module != nil <- State.on(node(pid), fn -> Stores.module_of(pid) end),
-         do: State.attempt(fn -> {:state, :sys.get_state(pid, @state_timeout)} end, make_ref())
+         do:
+           State.try_or_default(
+             fn -> {:state, :sys.get_state(pid, @state_timeout)} end,
+             make_ref()
+           )
   end
 
-  defp version(_family, _store, _function), do: nil
+  defp store_version(_family, _store, _function), do: nil
 
   defp replay_call(store, _call, {:state, state}),
     do: {:sys, :replace_state, [store.server, fn _ -> state end]}
@@ -156,21 +168,21 @@ defmodule Netsplit.Steps.Gate do
   defp replay_call(_store, call, _version), do: call
 
   defp record(store, :write, call) do
-    Journal.touch(store, :write)
+    Journal.record_access(store, :write)
     Restart.note_write(store, call)
   end
 
   defp note_created(store) do
-    Declarations.note(store)
+    Declarations.record_declaration(store)
 
-    if Journal.serving?(),
+    if Journal.serving_step?(),
       do: State.at_home(fn -> State.put({:test, {:made, store.name}}, true) end)
   end
 
   # A test may start a server with a custom table name. Treat that table as the same store as the
   # first one created at that source line.
   defp alias_test_table(table) do
-    {store, place} = {Stores.table(:ets, table), Program.current_location().place}
+    {store, place} = {Stores.for_table(:ets, table), Program.current_location().place}
 
     first =
       State.at_home(fn ->
@@ -178,7 +190,7 @@ defmodule Netsplit.Steps.Gate do
         State.get({:table_at, place})
       end)
 
-    by_test? = :application.get_application() == :undefined and not Journal.serving?()
+    by_test? = :application.get_application() == :undefined and not Journal.serving_step?()
     if by_test? and place != nil, do: State.put({:handle, table}, first)
   end
 
@@ -186,7 +198,7 @@ defmodule Netsplit.Steps.Gate do
     name =
       case {module, Program.current_location().place} do
         {:ets, _} ->
-          Stores.table(:ets, name || :unnamed).name
+          Stores.for_table(:ets, name || :unnamed).name
 
         {_, place} ->
           "the #{inspect(module)} array of #{Path.basename(place[:path] || "a macro")}"

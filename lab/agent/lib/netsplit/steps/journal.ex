@@ -9,10 +9,10 @@ defmodule Netsplit.Steps.Journal do
   @type store :: %{:name => String.t(), :kind => atom, optional(atom) => term}
 
   # Accesses from these processes are ignored: they run the application's callbacks on every node.
-  @replicas [Phoenix.Tracker.Shard, DeltaCrdt.CausalCrdt]
+  @replicated_server_modules [Phoenix.Tracker.Shard, DeltaCrdt.CausalCrdt]
 
   # Beyond this many store accesses in one step, duplicates are dropped.
-  @max_ordered_touches 100
+  @max_ordered_accesses 100
 
   @spec open() :: true
   def open do
@@ -34,8 +34,8 @@ defmodule Netsplit.Steps.Journal do
   end
 
   @doc "Returns the index of the latest step: -1 before the first, and nil outside a test."
-  @spec index() :: integer | nil
-  def index, do: State.get({:test, :index})
+  @spec current_step_index() :: integer | nil
+  def current_step_index, do: State.get({:test, :index})
 
   @spec step(integer | nil) :: map | nil
   def step(index), do: State.get({:test, {:step, index}})
@@ -47,9 +47,13 @@ defmodule Netsplit.Steps.Journal do
   end
 
   @doc "Whether the application is serving a step, rather than booting or being set up by the test."
-  @spec serving?() :: boolean
-  def serving?,
-    do: match?(%{kind: kind} when kind != :look, State.at_home(fn -> step(index()) end))
+  @spec serving_step?() :: boolean
+  def serving_step?,
+    do:
+      match?(
+        %{kind: kind} when kind != :look,
+        State.at_home(fn -> step(current_step_index()) end)
+      )
 
   @spec invalidate_run(String.t()) :: boolean
   def invalidate_run(reason), do: State.put_new({:test, :spoiled}, reason)
@@ -57,7 +61,7 @@ defmodule Netsplit.Steps.Journal do
   @doc "Runs a function without recording its store accesses."
   @spec without_recording((() -> result)) :: result when result: term
   def without_recording(function) do
-    index = index()
+    index = current_step_index()
     State.put({:test, :index}, nil)
 
     try do
@@ -70,8 +74,8 @@ defmodule Netsplit.Steps.Journal do
   @doc """
   Records an access to a store. A nil store means the database, a mock or an external service.
   """
-  @spec touch(store | nil, :read | :miss | :write) :: term
-  def touch(store, does) do
+  @spec record_access(store | nil, :read | :miss | :write) :: term
+  def record_access(store, does) do
     touch = %{
       store: store[:name],
       key: store[:key],
@@ -83,19 +87,19 @@ defmodule Netsplit.Steps.Journal do
     touch = if store, do: Map.merge(touch, Program.current_location()), else: touch
     about = store && Map.take(store, [:name, :kind, :library])
 
-    if Stores.module_of(self()) not in @replicas,
-      do: State.at_home(fn -> add(index(), touch, about) end)
+    if Stores.module_of(self()) not in @replicated_server_modules,
+      do: State.at_home(fn -> append_access(current_step_index(), touch, about) end)
   end
 
-  defp add(index, _touch, _about) when index in [nil, -1], do: nil
+  defp append_access(index, _touch, _about) when index in [nil, -1], do: nil
 
-  defp add(index, touch, about) do
-    count = State.count({:test, {:touches, index}})
+  defp append_access(index, touch, about) do
+    count = State.increment({:test, {:touches, index}})
 
-    touch = if count > @max_ordered_touches, do: %{touch | key: nil, saw: nil}, else: touch
+    touch = if count > @max_ordered_accesses, do: %{touch | key: nil, saw: nil}, else: touch
 
     State.put(
-      {:test, {:touch, index, if(count > @max_ordered_touches, do: touch, else: count)}},
+      {:test, {:touch, index, if(count > @max_ordered_accesses, do: touch, else: count)}},
       touch
     )
 

@@ -23,7 +23,7 @@ defmodule Netsplit.Steps.Libraries do
       for name <- names,
           not String.starts_with?("#{name}_", Enum.map(@ignored_libraries, &"#{&1}_")) do
         Application.load(name)
-        {name, writers(name)}
+        {name, writing_modules(name)}
       end
 
     for {name, _} <- libraries,
@@ -37,9 +37,9 @@ defmodule Netsplit.Steps.Libraries do
 
   defp modules(name), do: Application.spec(name, :modules) || []
 
-  defp writers(name) do
+  defp writing_modules(name) do
     file = &Path.join([Mix.Project.build_path(), "lib/#{name}/ebin/#{&1}.beam"])
-    stamp = {Cache.stamp(Enum.map(modules(name), file)), Stores.module_info(:md5)}
+    stamp = {Cache.files_fingerprint(Enum.map(modules(name), file)), Stores.module_info(:md5)}
 
     Cache.fetch("#{name}.writers", stamp, fn ->
       for module <- modules(name),
@@ -50,20 +50,20 @@ defmodule Netsplit.Steps.Libraries do
     end)
   end
 
-  @doc "The dependency that keeps the state behind a module."
-  @spec of(module) :: atom
-  def of(module), do: State.get({:program, {:library, module}})
+  @doc "Returns the stateful dependency that the module belongs to or relies on, or nil."
+  @spec stateful_dependency(module) :: atom
+  def stateful_dependency(module), do: State.get({:program, {:library, module}})
 
   @spec write?(mfa) :: boolean
   def write?({module, function, _}),
     do: module in [:ets, :dets, :atomics, :counters] and Stores.write?(function)
 
-  @spec writes() :: non_neg_integer
-  def writes, do: State.get(:library_writes, 0)
+  @spec write_count() :: non_neg_integer
+  def write_count, do: State.get(:library_writes, 0)
 
   @spec call(module, atom, list) :: term
   def call(module, function, arguments) do
-    State.count(:library_writes)
+    State.increment(:library_writes)
     apply(module, function, arguments)
   end
 end

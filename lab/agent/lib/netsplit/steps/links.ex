@@ -11,9 +11,9 @@ defmodule Netsplit.Steps.Links do
   def relink(beams, handler, chosen?) do
     imports = for {module, beam} <- beams, do: {module, beam, Rewrite.imports(beam)}
     calls = imports |> Enum.flat_map(&elem(&1, 2)) |> Enum.uniq() |> Enum.filter(chosen?)
-    links = Module.concat(__MODULE__, "Batch#{State.count(:links)}")
+    links = Module.concat(__MODULE__, "Batch#{State.increment(:links)}")
     named = Enum.with_index(calls, &{:"link_#{&2}", &1})
-    if calls != [], do: load(links, forwarder(links, named, handler))
+    if calls != [], do: load(links, compile_forwarder(links, named, handler))
     targets = Map.new(named, fn {name, call} -> {call, {links, name}} end)
 
     for {module, beam, own} <- imports do
@@ -24,8 +24,8 @@ defmodule Netsplit.Steps.Links do
   end
 
   @doc "Compiles a module whose functions pass their calls to the handler."
-  @spec forwarder(module, [{atom, mfa}], module) :: binary
-  def forwarder(module, functions, handler) do
+  @spec compile_forwarder(module, [{atom, mfa}], module) :: binary
+  def compile_forwarder(module, functions, handler) do
     forms =
       for {name, {m, f, arity}} <- functions do
         variables = for index <- 1..arity//1, do: {:var, 1, :"V#{index}"}

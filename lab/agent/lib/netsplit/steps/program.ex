@@ -23,29 +23,29 @@ defmodule Netsplit.Steps.Program do
 
   alias Netsplit.Steps.{Sandbox, Sockets, State, Stores}
 
-  @site {__MODULE__, :site}
+  @call_site_key {__MODULE__, :site}
 
   @doc "Instruments the code. Returns whether there is a web layer, and the modules that failed."
   @spec install() :: %{hasWeb: boolean, unfollowed: [String.t()]}
   def install do
-    all = Modules.own()
+    all = Modules.app_modules()
     configured = Arguments.atoms(:ets.select(:ac_tab, [{{{:env, :_, :_}, :"$1"}, [], [:"$1"]}]))
     own = Enum.reject(all, &fake?(&1, all, configured))
     web? = Enum.any?(own, &(Modules.web?(&1) or List.keymember?(&1.imports, Plug.Conn, 0)))
     State.put({:program, :web?}, web?)
 
     for %{module: module, path: path, imports: imports} <- own do
-      State.put({:program, {:own, module}}, Modules.relative(path))
+      State.put({:program, {:own, module}}, Modules.relative_path(path))
       for {m, f, _} <- imports, do: State.put({:called, m, f}, true)
     end
 
     relink(Libraries.install(), Libraries, &Libraries.write?/1)
-    relink(Disk.clients(), Disk, &Disk.operation?/1)
-    relink(Sockets.clients(), Sockets, &Sockets.start?/1)
+    relink(Disk.file_calling_modules(), Disk, &Disk.operation?/1)
+    relink(Sockets.test_client_modules(), Sockets, &Sockets.start_child_call?/1)
     relink([Oban.Config, ProcessTree], Remote, &(&1 == {Process, :info, 2}))
-    unfollowed = add_gates(own)
+    unfollowed = intercept_store_calls(own)
 
-    relink(Enum.reject(Netsplit.Node.modules(), &file/1), Router, &Calls.kind/1)
+    relink(Enum.reject(Netsplit.Node.modules(), &app_source_path/1), Router, &Calls.step_kind/1)
 
     Code.put_compiler_option(:tracers, [__MODULE__ | Code.get_compiler_option(:tracers)])
     # A test runs a few times, so optimising it takes longer than it saves.
@@ -58,12 +58,12 @@ defmodule Netsplit.Steps.Program do
       {:__mock_for__, 0} in exports or (module in configured and TestOnly.test_only?(module, all))
 
   @doc "Returns the source path of an application module, or nil for tests and fakes."
-  @spec file(module) :: Path.t() | nil
-  def file(module), do: State.get({:program, {:own, module}})
+  @spec app_source_path(module) :: Path.t() | nil
+  def app_source_path(module), do: State.get({:program, {:own, module}})
 
   # Takes two passes, so that an access in a macro-generated function, such as
   # `Endpoint.local_broadcast/3`, is reported at its caller's line.
-  defp add_gates(own) do
+  defp intercept_store_calls(own) do
     calls = fn info, wanted -> for {m, f, _} <- info.imports, wanted.(m, f), do: {m, f} end
     direct = for info <- own, do: {info.module, calls.(info, &Stores.intercepted?/2)}
     first = rewrite_all(direct)
@@ -100,7 +100,9 @@ defmodule Netsplit.Steps.Program do
       Rewrite.replace_calls_in(beam, fn function, m, f ->
         if {m, f} in calls do
           if function in generated, do: send(self(), {:generated, elem(function, 0)})
-          {:calls_and_captures, &gate(m, f, &1, &2, function not in generated && module)}
+
+          {:calls_and_captures,
+           &intercepted_call_form(m, f, &1, &2, function not in generated && module)}
         end
       end)
 
@@ -108,7 +110,7 @@ defmodule Netsplit.Steps.Program do
     {result, for({:generated, name} <- messages, name != :start_link, uniq: true, do: name)}
   end
 
-  defp gate(m, f, arguments, at, module) do
+  defp intercepted_call_form(m, f, arguments, at, module) do
     site = :erl_parse.abstract(if module, do: {module, :erl_anno.line(at)})
     call = [{:atom, at, m}, {:atom, at, f}, Rewrite.list(arguments, at), site]
     Rewrite.remote_call(__MODULE__, :at_site, call, at)
@@ -127,12 +129,12 @@ defmodule Netsplit.Steps.Program do
   @doc false
   @spec at_site(module, atom, list, {module, pos_integer} | nil) :: term
   def at_site(module, function, arguments, site) do
-    outer = Process.put(@site, site || Process.get(@site))
+    outer = Process.put(@call_site_key, site || Process.get(@call_site_key))
 
     try do
       Gate.call(module, function, arguments)
     after
-      if outer, do: Process.put(@site, outer), else: Process.delete(@site)
+      if outer, do: Process.put(@call_site_key, outer), else: Process.delete(@call_site_key)
     end
   end
 
@@ -146,13 +148,13 @@ defmodule Netsplit.Steps.Program do
 
     frames =
       for {module, _, _, at} <- stack,
-          path = file(module),
+          path = app_source_path(module),
           at[:line] && String.ends_with?(path, to_string(at[:file])),
           do: {module, at[:line]}
 
     place =
-      with {module, line} <- Process.get(@site) || List.first(frames),
-           do: %{path: file(module), line: max(line, 1)}
+      with {module, line} <- Process.get(@call_site_key) || List.first(frames),
+           do: %{path: app_source_path(module), line: max(line, 1)}
 
     measures? = Enum.any?(stack, &(elem(&1, 0) == :telemetry and elem(&1, 1) != :span))
     %{place: place, measures: measures?}
@@ -168,7 +170,7 @@ defmodule Netsplit.Steps.Program do
   end
 
   @spec relink_tests() :: term
-  def relink_tests, do: Links.relink(State.take({:compiled, :_}), Router, &Calls.kind/1)
+  def relink_tests, do: Links.relink(State.take({:compiled, :_}), Router, &Calls.step_kind/1)
 
   defp relink(modules, handler, chosen?) do
     beams =
@@ -178,10 +180,10 @@ defmodule Netsplit.Steps.Program do
   end
 
   @spec export() :: [tuple]
-  def export, do: :ets.match_object(State, {{:program, :_}, :_}) ++ Sandbox.mocks()
+  def export, do: :ets.match_object(State, {{:program, :_}, :_}) ++ Sandbox.mock_forwarders()
 
-  @spec adopt([tuple]) :: :ok
-  def adopt(entries) do
+  @spec load_exported([tuple]) :: :ok
+  def load_exported(entries) do
     :ets.insert(State, entries)
 
     Enum.each(State.all({:program, {:code, :_}}), fn {module, code} ->

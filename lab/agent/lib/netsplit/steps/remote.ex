@@ -8,7 +8,7 @@ defmodule Netsplit.Steps.Remote do
   alias Netsplit.Regexes
   alias Netsplit.Steps.State
 
-  @caller {__MODULE__, :caller}
+  @caller_key {__MODULE__, :caller}
   @proxy_key {__MODULE__, :deputy}
 
   @doc "Runs a function in `pid`, which must be waiting for this module's requests."
@@ -22,7 +22,7 @@ defmodule Netsplit.Steps.Remote do
   defp await(monitor) do
     receive do
       {__MODULE__, from, tag, function} ->
-        send(from, {tag, outcome(from, function)})
+        send(from, {tag, capture_outcome(from, function)})
         await(monitor)
 
       {^monitor, outcome} ->
@@ -34,8 +34,8 @@ defmodule Netsplit.Steps.Remote do
     end
   end
 
-  defp outcome(from, function) do
-    outer = Process.put(@caller, from)
+  defp capture_outcome(from, function) do
+    outer = Process.put(@caller_key, from)
 
     try do
       value = function.()
@@ -45,7 +45,7 @@ defmodule Netsplit.Steps.Remote do
         stack = __STACKTRACE__
         fn -> :erlang.raise(kind, reason, stack) end
     after
-      Process.put(@caller, outer)
+      Process.put(@caller_key, outer)
     end
   end
 
@@ -53,37 +53,41 @@ defmodule Netsplit.Steps.Remote do
   Runs a function on node a, in the waiting test process. If none is waiting, as for a LiveView,
   uses a new process with the test in its `$callers`.
   """
-  @spec at_home((() -> result)) :: result when result: term
-  def at_home(function) do
+  @spec run_in_test_process((() -> result)) :: result when result: term
+  def run_in_test_process(function) do
     if State.home?(),
       do: function.(),
-      else: run_in(Process.get(@caller) || Node.spawn(State.home(), &serve_one_call/0), function)
+      else:
+        run_in(Process.get(@caller_key) || Node.spawn(State.home(), &serve_one_call/0), function)
   end
 
   defp serve_one_call do
     Process.put(:"$callers", [State.get(:tester)])
-    receive do: ({__MODULE__, from, tag, function} -> send(from, {tag, outcome(from, function)}))
+
+    receive do:
+              ({__MODULE__, from, tag, function} ->
+                 send(from, {tag, capture_outcome(from, function)}))
   end
 
   @doc "Runs a function of the test on a node, with the test's process dictionary."
-  @spec on(node, (() -> result)) :: result when result: term
-  def on(node, function) when node == node(), do: function.()
+  @spec run_on_node(node, (() -> result)) :: result when result: term
+  def run_on_node(node, function) when node == node(), do: function.()
 
-  def on(node, function) do
-    entries = dictionary()
+  def run_on_node(node, function) do
+    entries = transferable_dictionary()
 
     {value, entries} =
       run_in(ensure_proxy(node), fn ->
         put_dictionary(entries)
         value = function.()
-        {value, dictionary()}
+        {value, transferable_dictionary()}
       end)
 
     put_dictionary(entries)
     value
   end
 
-  defp dictionary do
+  defp transferable_dictionary do
     Enum.reject(Process.get(), fn
       {{owner, _}, _} -> owner in [__MODULE__, Ecto.Adapters.SQL]
       {key, _} -> key in [:"$callers", :"$ancestors", :"$initial_call"]
@@ -91,7 +95,7 @@ defmodule Netsplit.Steps.Remote do
   end
 
   defp put_dictionary(entries) do
-    for {key, _} <- dictionary(), do: Process.delete(key)
+    for {key, _} <- transferable_dictionary(), do: Process.delete(key)
     for {key, value} <- entries, do: Process.put(key, Regexes.localize(value))
   end
 
@@ -111,7 +115,7 @@ defmodule Netsplit.Steps.Remote do
   @spec proxy_loop(pid, reference) :: no_return
   defp proxy_loop(test, monitor) do
     receive do
-      {__MODULE__, from, tag, function} -> send(self(), {tag, outcome(from, function)})
+      {__MODULE__, from, tag, function} -> send(self(), {tag, capture_outcome(from, function)})
       {:DOWN, ^monitor, _, _, _} -> exit(:shutdown)
       message -> send(test, message)
     end
@@ -131,7 +135,11 @@ defmodule Netsplit.Steps.Remote do
       Node.spawn(node, fn ->
         Process.flag(:trap_exit, true)
         monitor = Process.monitor(owner)
-        receive do: ({__MODULE__, from, tag, start} -> send(from, {tag, outcome(from, start)}))
+
+        receive do:
+                  ({__MODULE__, from, tag, start} ->
+                     send(from, {tag, capture_outcome(from, start)}))
+
         receive do: ({:DOWN, ^monitor, _, _, _} -> exit(:shutdown))
       end)
 

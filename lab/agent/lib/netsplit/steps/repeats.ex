@@ -26,7 +26,7 @@ defmodule Netsplit.Steps.Repeats do
 
       answers =
         Journal.without_recording(fn ->
-          for node <- State.nodes() ++ [node()], do: answer(node, call)
+          for node <- State.nodes() ++ [node()], do: result_text_on(node, call)
         end)
 
       [here, there, _] = answers
@@ -37,8 +37,10 @@ defmodule Netsplit.Steps.Repeats do
     end
   end
 
-  defp answer(node, {module, function, arguments}) do
-    case Remote.on(node, fn -> apply(module, function, Netsplit.Regexes.localize(arguments)) end) do
+  defp result_text_on(node, {module, function, arguments}) do
+    case Remote.run_on_node(node, fn ->
+           apply(module, function, Netsplit.Regexes.localize(arguments))
+         end) do
       %{__struct__: Plug.Conn} = conn ->
         body = IO.iodata_to_binary(conn.resp_body || "")
         targets = for {"location", target} <- conn.resp_headers, do: target

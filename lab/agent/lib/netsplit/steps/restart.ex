@@ -6,11 +6,11 @@ defmodule Netsplit.Steps.Restart do
 
   alias Netsplit.Steps.{Journal, Settings, Sharing, State}
 
-  @spec mark() :: true
-  def mark do
+  @spec save_baseline() :: true
+  def save_baseline do
     :erlang.system_flag(:backtrace_depth, 24)
     Netsplit.Node.mark()
-    Settings.mark()
+    Settings.save_baseline()
   end
 
   @doc "Registers a cleanup call for state that would survive a restart, such as a file."
@@ -31,7 +31,7 @@ defmodule Netsplit.Steps.Restart do
          do: State.put({:own_setting, {:env, app, key}}, true)
 
     if call && Sharing.shared?(store),
-      do: State.at_home(fn -> State.put({:test, {:redo, State.count(:redo)}}, call) end)
+      do: State.at_home(fn -> State.put({:test, {:redo, State.increment(:redo)}}, call) end)
   end
 
   @spec restart_clean() :: true
@@ -85,11 +85,11 @@ defmodule Netsplit.Steps.Restart do
   end
 
   defp replay(calls),
-    do: Enum.map(calls, fn {m, f, a} -> State.attempt(fn -> apply(m, f, a) end) end)
+    do: Enum.map(calls, fn {m, f, a} -> State.try_or_default(fn -> apply(m, f, a) end) end)
 
   @doc "Returns the application master of each of the project's applications, on each node."
-  @spec masters() :: [pid | :undefined]
-  def masters do
+  @spec application_masters() :: [pid | :undefined]
+  def application_masters do
     names = Enum.filter(applications(), &(Application.spec(&1, :mod) != []))
     Enum.concat(State.on_both(fn -> Enum.map(names, &:application_controller.get_master/1) end))
   end

@@ -1,10 +1,10 @@
 defmodule Netsplit.Steps.Router do
-  @moduledoc "Runs each step of a test on the node that the trial's placement names."
+  @moduledoc "Runs each step of a test on node a or b, as the CLI's `placement` specifies."
 
   alias Netsplit.Steps.{Calls, Disk, Gate, Journal, Remote, Repeats, Restart, Settings, Sharing}
   alias Netsplit.Steps.{Sockets, Starts, State, Stores}
 
-  # Later calls are not treated as steps. A property test can make far more than this.
+  # Calls beyond this limit are not treated as steps. A property test can make far more.
   @max_steps 1000
 
   @spec call(module, atom, list) :: term
@@ -12,27 +12,31 @@ defmodule Netsplit.Steps.Router do
     call = {module, function, arguments}
 
     cond do
-      Stores.family(module, function) == :new ->
+      Stores.call_category(module, function) == :new ->
         apply(module, function, Sharing.public_table_arguments(module, arguments))
 
       self() != State.get(:tester) or State.get({:test, :busy?}, false) ->
-        from_fake(call)
+        route_fake_call(call)
 
       true ->
-        route(Calls.kind({module, function, length(arguments)}), call, Journal.index())
+        route(
+          Calls.step_kind({module, function, length(arguments)}),
+          call,
+          Journal.current_step_index()
+        )
     end
   end
 
   # A fake's state represents a service outside the cluster, so both nodes use node a's copy.
-  defp from_fake({module, function, arguments} = call) do
-    family = Stores.family(module, function)
+  defp route_fake_call({module, function, arguments} = call) do
+    family = Stores.call_category(module, function)
     target = List.first(arguments)
 
     named? =
       is_atom(target) or family == :term or (is_reference(target) and node(target) != node())
 
-    if family, do: Journal.touch(nil, :read)
-    Sharing.on(if(family && named?, do: State.home(), else: node()), call)
+    if family, do: Journal.record_access(nil, :read)
+    Sharing.apply_on_node(if(family && named?, do: State.home(), else: node()), call)
   end
 
   # Exclude tests that patch modules: node b would run the real code, with its real effects.
@@ -44,10 +48,11 @@ defmodule Netsplit.Steps.Router do
     apply(module, function, arguments)
   end
 
-  defp route(:start, call, _index), do: Journal.without_recording(fn -> Starts.on_both(call) end)
+  defp route(:start, call, _index),
+    do: Journal.without_recording(fn -> Starts.start_on_both_nodes(call) end)
 
   defp route(kind, {module, function, arguments} = call, latest) do
-    socket = if kind == :event, do: Sockets.opened_at(List.first(arguments))
+    socket = if kind == :event, do: Sockets.opening_step_index(List.first(arguments))
 
     if latest == nil or latest >= @max_steps or (kind == :event and socket == nil) do
       apply(module, function, arguments)
@@ -55,7 +60,7 @@ defmodule Netsplit.Steps.Router do
       step =
         Map.merge(Calls.describe(kind, module, function, arguments), %{
           socket: socket,
-          place: place()
+          place: test_location()
         })
 
       State.put({:test, :busy?}, true)
@@ -76,16 +81,16 @@ defmodule Netsplit.Steps.Router do
     if placement[:restartAt] == index,
       do: Journal.without_recording(fn -> Restart.rolling_restart(placement.pauseMs) end)
 
-    if State.paired?(), do: sync_nodes(label, placement.pauseMs)
+    if State.second_node_joined?(), do: sync_nodes(label, placement.pauseMs)
     Journal.put_step(index, step)
 
     if step.kind == :mount or function == :subscribe,
-      do: Journal.touch(Stores.of(:broadcast, module, function, []), :read)
+      do: Journal.record_access(Stores.for_call(:broadcast, module, function, []), :read)
 
     run = fn -> Gate.call(module, function, Netsplit.Regexes.localize(arguments)) end
 
     try do
-      if step.kind in [:mount, :event], do: run.(), else: Remote.on(node, run)
+      if step.kind in [:mount, :event], do: run.(), else: Remote.run_on_node(node, run)
     catch
       kind, reason ->
         text = Netsplit.Drill.Text.failure(kind, reason, __STACKTRACE__)
@@ -94,7 +99,7 @@ defmodule Netsplit.Steps.Router do
     else
       value ->
         if module == Phoenix.ChannelTest, do: State.on(node, &await_idle/0)
-        Journal.put_step(index, Map.put(step, :answer, Calls.answer(step.kind, value)))
+        Journal.put_step(index, Map.put(step, :answer, Calls.format_result(step.kind, value)))
 
         if index in Map.get(placement, :everywhere, []) and step.kind == :look and
              not is_pid(List.first(arguments)),
@@ -116,11 +121,15 @@ defmodule Netsplit.Steps.Router do
     shared = State.get(:shared)
 
     written =
-      for %{does: :write, store: name} <- State.all({:test, {:touch, Journal.index(), :_}}),
+      for %{does: :write, store: name} <-
+            State.all({:test, {:touch, Journal.current_step_index(), :_}}),
           do: name
 
     if written -- shared == written,
-      do: Journal.without_recording(fn -> State.attempt(fn -> Remote.on(node, run) end) end)
+      do:
+        Journal.without_recording(fn ->
+          State.try_or_default(fn -> Remote.run_on_node(node, run) end)
+        end)
   end
 
   defp node_label(%{kind: :event, socket: socket}, _, _, _), do: Journal.step(socket)[:node] || :a
@@ -157,12 +166,15 @@ defmodule Netsplit.Steps.Router do
     end
   end
 
-  defp place do
+  defp test_location do
     {_, stack} = Process.info(self(), :current_stacktrace)
 
     Enum.find_value(stack, fn {_, _, _, at} ->
       if String.ends_with?(to_string(at[:file]), ".exs") and at[:line],
-        do: %{path: Netsplit.Record.Modules.relative(Path.expand(at[:file])), line: at[:line]}
+        do: %{
+          path: Netsplit.Record.Modules.relative_path(Path.expand(at[:file])),
+          line: at[:line]
+        }
     end)
   end
 end

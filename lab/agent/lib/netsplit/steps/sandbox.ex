@@ -8,7 +8,7 @@ defmodule Netsplit.Steps.Sandbox do
 
   @compile {:no_warn_undefined, [Ecto.Adapter, Ecto.Adapters.SQL.Sandbox, Ecto.Repo.Supervisor]}
 
-  @sql [
+  @sql_adapter_functions [
     sql_call: 5,
     checkout_or_transaction: 4,
     in_transaction?: 1,
@@ -20,7 +20,7 @@ defmodule Netsplit.Steps.Sandbox do
   @spec install() :: term
   def install do
     for {module, functions, hook} <- [
-          {Ecto.Adapters.SQL, @sql, :sql},
+          {Ecto.Adapters.SQL, @sql_adapter_functions, :sql},
           {Mox, [__dispatch__: 4], :mock},
           {Req.Test, [call: 2, __fetch_plug__: 1], :mock}
         ],
@@ -31,8 +31,8 @@ defmodule Netsplit.Steps.Sandbox do
   @doc false
   @spec mock(atom, list, function) :: term
   def mock(_name, arguments, original) do
-    Remote.at_home(fn ->
-      Journal.touch(nil, :read)
+    Remote.run_in_test_process(fn ->
+      Journal.record_access(nil, :read)
       apply(original, arguments)
     end)
   end
@@ -42,23 +42,23 @@ defmodule Netsplit.Steps.Sandbox do
   def sql(name, arguments, original) do
     if State.home?() do
       with [_, _, [_ | _] = query | _] when name == :sql_call <- arguments,
-           do: Journal.touch(nil, effect(List.last(query)))
+           do: Journal.record_access(nil, sql_access_kind(List.last(query)))
 
       with_owner(arguments, original)
     else
       caller = self()
 
-      Remote.at_home(fn ->
+      Remote.run_in_test_process(fn ->
         sql(name, Enum.map(arguments, &localize_argument(&1, caller)), original)
       end)
     end
   end
 
-  defp effect(%{statement: text}), do: effect(text)
+  defp sql_access_kind(%{statement: text}), do: sql_access_kind(text)
 
-  defp effect(text) do
+  defp sql_access_kind(text) do
     start =
-      State.attempt(
+      State.try_or_default(
         fn -> text |> IO.iodata_to_binary() |> String.trim_leading() |> binary_part(0, 6) end,
         ""
       )
@@ -90,7 +90,8 @@ defmodule Netsplit.Steps.Sandbox do
       result
   end
 
-  defp ownerless?(error), do: is_struct(error, DBConnection.OwnershipError) and State.paired?()
+  defp ownerless?(error),
+    do: is_struct(error, DBConnection.OwnershipError) and State.second_node_joined?()
 
   defp borrow_connection(arguments, original) do
     repo = Enum.find(arguments, &is_map/1).repo
@@ -126,8 +127,8 @@ defmodule Netsplit.Steps.Sandbox do
   end
 
   @doc "Builds a forwarding module for node b for each mock that `test_helper.exs` defined."
-  @spec mocks() :: [tuple]
-  def mocks do
+  @spec mock_forwarders() :: [tuple]
+  def mock_forwarders do
     for {module, file} <- :code.all_loaded(),
         file == [],
         function_exported?(module, :__mock_for__, 0) do
@@ -136,12 +137,13 @@ defmodule Netsplit.Steps.Sandbox do
             name != :module_info,
             do: {name, {module, name, arity}}
 
-      {{:program, {:code, module}}, {module, Links.forwarder(module, functions, __MODULE__)}}
+      {{:program, {:code, module}},
+       {module, Links.compile_forwarder(module, functions, __MODULE__)}}
     end
   end
 
   @doc false
   @spec call(module, atom, list) :: term
   def call(module, function, arguments),
-    do: Remote.at_home(fn -> apply(module, function, arguments) end)
+    do: Remote.run_in_test_process(fn -> apply(module, function, arguments) end)
 end

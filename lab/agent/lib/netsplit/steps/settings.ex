@@ -10,8 +10,8 @@ defmodule Netsplit.Steps.Settings do
   @node_local_apps [:kernel, :stdlib, :mix, :hex, :logger, :ex_unit]
 
   @doc "Saves the current settings as the baseline for detecting changes."
-  @spec mark() :: true
-  def mark, do: State.put(:settings, current())
+  @spec save_baseline() :: true
+  def save_baseline, do: State.put(:settings, current())
 
   @doc "Saves the settings made by `test_helper.exs`, for `restore/0`."
   @spec save_helper_settings() :: true
@@ -26,16 +26,16 @@ defmodule Netsplit.Steps.Settings do
   @spec restore() :: true
   def restore do
     changes = State.get(:kept_settings, []) ++ State.get({:test, :settings}, [])
-    State.on_both(fn -> put_all(changes) end)
-    mark()
+    State.on_both(fn -> apply_changes(changes) end)
+    save_baseline()
   end
 
   @spec synchronize() :: term
   def synchronize do
     with [_ | _] = changes <- changes() do
       State.put({:test, :settings}, State.get({:test, :settings}, []) ++ changes)
-      State.on_other(fn -> put_all(changes) end)
-      mark()
+      State.on_other(fn -> apply_changes(changes) end)
+      save_baseline()
     end
   end
 
@@ -57,21 +57,21 @@ defmodule Netsplit.Steps.Settings do
 
     handlers =
       if :erlang.module_loaded(:telemetry),
-        do: State.attempt(fn -> telemetry(:list_handlers, [[]]) end, []),
+        do: State.try_or_default(fn -> telemetry(:list_handlers, [[]]) end, []),
         else: []
 
     Map.merge(Map.new(env ++ variables), Enum.group_by(handlers, &{:handler, &1.id}))
   end
 
-  defp put_all(changes), do: Enum.each(Netsplit.Regexes.localize(changes), &put/1)
+  defp apply_changes(changes), do: Enum.each(Netsplit.Regexes.localize(changes), &apply_change/1)
 
-  defp put({{:env, app, key}, {:ok, value}}), do: Application.put_env(app, key, value)
-  defp put({{:env, app, key}, :error}), do: Application.delete_env(app, key)
-  defp put({{:variable, name}, {:ok, value}}), do: :os.putenv(name, value)
-  defp put({{:variable, name}, :error}), do: :os.unsetenv(name)
-  defp put({{:handler, id}, :error}), do: telemetry(:detach, [id])
+  defp apply_change({{:env, app, key}, {:ok, value}}), do: Application.put_env(app, key, value)
+  defp apply_change({{:env, app, key}, :error}), do: Application.delete_env(app, key)
+  defp apply_change({{:variable, name}, {:ok, value}}), do: :os.putenv(name, value)
+  defp apply_change({{:variable, name}, :error}), do: :os.unsetenv(name)
+  defp apply_change({{:handler, id}, :error}), do: telemetry(:detach, [id])
 
-  defp put({{:handler, id}, {:ok, [first | _] = all}}),
+  defp apply_change({{:handler, id}, {:ok, [first | _] = all}}),
     do:
       telemetry(:attach_many, [id, Enum.map(all, & &1.event_name), first.function, first.config])
 

@@ -1,7 +1,8 @@
 defmodule Netsplit.Steps.Sharing do
   @moduledoc """
-  Makes both nodes use one copy of a store, to confirm that it caused a failure. The copy is on
-  the first node that has one. Registry results are merged instead, since members must be local.
+  Makes both nodes use one copy of a store, to confirm that the store caused a failure. The copy
+  is on the first node that has one. Registry results are merged instead, since members must be
+  local.
   """
 
   alias Netsplit.Steps.{Journal, Remote, State, Stores}
@@ -14,8 +15,8 @@ defmodule Netsplit.Steps.Sharing do
     Netsplit.Patch.replace(Registry, functions, {__MODULE__, :registry})
   end
 
-  @spec any?() :: boolean
-  def any?, do: State.get(:shared, []) != []
+  @spec any_shared?() :: boolean
+  def any_shared?, do: State.get(:shared, []) != []
 
   @spec shared?(Journal.store()) :: boolean
   def shared?(store), do: store.name in State.get(:shared, [])
@@ -35,40 +36,46 @@ defmodule Netsplit.Steps.Sharing do
   @doc "The arguments of `:ets.new/2` for a table that the other node can write to."
   @spec public_table_arguments(module, list) :: list
   def public_table_arguments(:ets, [name, options]),
-    do: [name, if(State.paired?(), do: options ++ [:public], else: options)]
+    do: [name, if(State.second_node_joined?(), do: options ++ [:public], else: options)]
 
   def public_table_arguments(_module, arguments), do: arguments
 
   @spec call(atom, Journal.store(), call) :: term
   def call(family, store, {module, function, arguments} = call),
     do:
-      if(shared?(store), do: share(family, store, call), else: apply(module, function, arguments))
+      if(shared?(store),
+        do: call_shared(family, store, call),
+        else: apply(module, function, arguments)
+      )
 
-  defp share(:registry, _store, call), do: on(node(), call)
-  defp share(:broadcast, _store, call), do: hd(Enum.map(State.nodes(), &on(&1, call)))
-  defp share(:server, store, {_, :whereis, _}), do: whereis(store)
+  defp call_shared(:registry, _store, call), do: apply_on_node(node(), call)
 
-  defp share(:server, store, {module, function, [server | rest]}),
+  defp call_shared(:broadcast, _store, call),
+    do: hd(Enum.map(State.nodes(), &apply_on_node(&1, call)))
+
+  defp call_shared(:server, store, {_, :whereis, _}), do: whereis(store)
+
+  defp call_shared(:server, store, {module, function, [server | rest]}),
     do: apply(module, function, [whereis(store) || server | rest])
 
-  defp share(:table, %{target: name}, call) do
-    result = on(node_with_store(name), call)
+  defp call_shared(:table, %{target: name}, call) do
+    result = apply_on_node(node_with_store(name), call)
     if elem(call, 1) == :whereis and result != :undefined, do: name, else: result
   end
 
-  defp share(:table, store, {module, function, arguments}) do
+  defp call_shared(:table, store, {module, function, arguments}) do
     State.at_home(fn ->
       own = List.update_at(arguments, store.at, &State.get({:handle_of, store.name}, &1))
       apply(module, function, own)
     end)
   end
 
-  defp share(_family, _store, call), do: on(State.home(), call)
+  defp call_shared(_family, _store, call), do: apply_on_node(State.home(), call)
 
-  @spec on(node, call) :: term
-  def on(node, {module, function, arguments}) do
+  @spec apply_on_node(node, call) :: term
+  def apply_on_node(node, {module, function, arguments}) do
     run = fn -> apply(module, function, arguments) end
-    if node == State.home(), do: Remote.at_home(run), else: State.on(node, run)
+    if node == State.home(), do: Remote.run_in_test_process(run), else: State.on(node, run)
   end
 
   defp node_with_store(name),
@@ -77,14 +84,15 @@ defmodule Netsplit.Steps.Sharing do
   @spec whereis(Journal.store()) :: pid | nil
   def whereis(%{server: server} = store) do
     node = if is_atom(server) and shared?(store), do: node_with_store(server), else: node()
-    State.on(node, fn -> State.attempt(fn -> GenServer.whereis(server) end) end)
+    State.on(node, fn -> State.try_or_default(fn -> GenServer.whereis(server) end) end)
   end
 
-  @spec start(call) :: term
-  def start({module, function, arguments}) do
+  @spec start_unless_running(call) :: term
+  def start_unless_running({module, function, arguments}) do
     with true <-
-           any?() and not State.get(:booting?, false) and Keyword.keyword?(List.last(arguments)),
-         %{kind: :process} = store <- Stores.server(List.last(arguments)[:name]),
+           any_shared?() and not State.get(:booting?, false) and
+             Keyword.keyword?(List.last(arguments)),
+         %{kind: :process} = store <- Stores.for_server(List.last(arguments)[:name]),
          pid when is_pid(pid) <- whereis(store),
          do: {:error, {:already_started, pid}},
          else: (_ -> apply(module, function, arguments))
@@ -93,13 +101,13 @@ defmodule Netsplit.Steps.Sharing do
   @doc false
   @spec registry(atom, list, function) :: term
   def registry(_function, [name | _] = arguments, original) do
-    if any?() and shared?(Stores.registry(name)),
-      do: Enum.reduce(State.on_both(fn -> apply(original, arguments) end), &join/2),
+    if any_shared?() and shared?(Stores.for_registry(name)),
+      do: Enum.reduce(State.on_both(fn -> apply(original, arguments) end), &merge_results/2),
       else: apply(original, arguments)
   end
 
-  defp join(second, first) when is_list(first), do: first ++ second
-  defp join(second, first) when is_integer(first), do: first + second
-  defp join(second, :undefined), do: second
-  defp join(_second, first), do: first
+  defp merge_results(second, first) when is_list(first), do: first ++ second
+  defp merge_results(second, first) when is_integer(first), do: first + second
+  defp merge_results(second, :undefined), do: second
+  defp merge_results(_second, first), do: first
 end

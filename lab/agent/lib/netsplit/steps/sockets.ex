@@ -5,19 +5,19 @@ defmodule Netsplit.Steps.Sockets do
 
   alias Netsplit.Steps.{Journal, Remote, State}
 
-  @spec clients() :: [module]
-  def clients, do: [Phoenix.LiveViewTest.ClientProxy, Phoenix.ChannelTest]
+  @spec test_client_modules() :: [module]
+  def test_client_modules, do: [Phoenix.LiveViewTest.ClientProxy, Phoenix.ChannelTest]
 
-  @spec start?(mfa) :: boolean
-  def start?(call), do: call == {Supervisor, :start_child, 2}
+  @spec start_child_call?(mfa) :: boolean
+  def start_child_call?(call), do: call == {Supervisor, :start_child, 2}
 
   @spec call(Supervisor, :start_child, list) :: term
   def call(Supervisor, :start_child, [supervisor, spec]) do
     # A client process is one connection, so nested views start on the same node as their parent.
     index =
       if self() == State.get(:tester),
-        do: Journal.index(),
-        else: Process.get(__MODULE__, Journal.index())
+        do: Journal.current_step_index(),
+        else: Process.get(__MODULE__, Journal.current_step_index())
 
     Process.put(__MODULE__, index)
     State.put({:test, {:socket, self()}}, index)
@@ -49,9 +49,9 @@ defmodule Netsplit.Steps.Sockets do
   end
 
   @doc "The index of the step that opened the socket of a view, an element, an upload or a channel."
-  @spec opened_at(term) :: integer | nil
-  def opened_at(%{proxy: {_, _, pid}}), do: State.get({:test, {:socket, pid}})
-  def opened_at(%{channel_pid: pid}), do: State.get({:test, {:socket, pid}})
-  def opened_at(%{view: view}), do: opened_at(view)
-  def opened_at(_other), do: nil
+  @spec opening_step_index(term) :: integer | nil
+  def opening_step_index(%{proxy: {_, _, pid}}), do: State.get({:test, {:socket, pid}})
+  def opening_step_index(%{channel_pid: pid}), do: State.get({:test, {:socket, pid}})
+  def opening_step_index(%{view: view}), do: opening_step_index(view)
+  def opening_step_index(_other), do: nil
 end

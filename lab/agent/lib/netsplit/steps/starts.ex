@@ -1,11 +1,11 @@
 defmodule Netsplit.Steps.Starts do
   @moduledoc """
-  When a test starts a named process on the application's behalf, starts it on both nodes.
+  Repeats on node b each named application or library process that a test starts itself.
   """
 
   alias Netsplit.Steps.{Journal, Libraries, Program, Remote, Restart, Settings, State, Stores}
 
-  @containers [
+  @supervisor_and_registry_modules [
     Registry,
     Supervisor,
     DynamicSupervisor,
@@ -13,18 +13,20 @@ defmodule Netsplit.Steps.Starts do
     Phoenix.PubSub.Supervisor
   ]
 
-  @spec on_both({module, atom, list}) :: term
-  def on_both({module, function, arguments} = call) do
-    before = if State.paired?(), do: names()
+  @spec start_on_both_nodes({module, atom, list}) :: term
+  def start_on_both_nodes({module, function, arguments} = call) do
+    before = if State.second_node_joined?(), do: process_and_table_names()
     result = apply(module, function, arguments)
     pid = with {:ok, pid} <- result, do: pid
 
     with true <- before != nil and is_pid(pid),
-         {starter, _, _} = start <- start_of(call),
+         {starter, _, _} = start <- start_mfa(call),
          true <-
-           starter in @containers or (Program.file(starter) || Libraries.of(starter)) != nil or
+           starter in @supervisor_and_registry_modules or
+             (Program.app_source_path(starter) || Libraries.stateful_dependency(starter)) != nil or
              String.starts_with?(inspect(starter), "Horde."),
-         true <- names() -- before != [] or Stores.server(pid)[:kind] == :registry do
+         true <-
+           process_and_table_names() -- before != [] or Stores.for_server(pid)[:kind] == :registry do
       Settings.synchronize()
       start_on_other(pid, start, 20)
     end
@@ -32,15 +34,18 @@ defmodule Netsplit.Steps.Starts do
     result
   end
 
-  defp start_of({ExUnit.Callbacks, _, [spec | options]}),
+  defp start_mfa({ExUnit.Callbacks, _, [spec | options]}),
     do: Supervisor.child_spec(spec, List.first(options, [])).start
 
-  defp start_of(call), do: call
+  defp start_mfa(call), do: call
 
   # Retries, because an instance that the test just stopped may still be terminating on node b.
   defp start_on_other(owner, start, tries) do
     State.on_other(fn -> State.put(:booting?, true) end)
-    result = State.attempt(fn -> Remote.start(State.get(:other), owner, start) end, :raised)
+
+    result =
+      State.try_or_default(fn -> Remote.start(State.get(:other), owner, start) end, :raised)
+
     State.on_other(fn -> State.put(:booting?, false) end)
 
     case result do
@@ -57,5 +62,5 @@ defmodule Netsplit.Steps.Starts do
     end
   end
 
-  defp names, do: Process.registered() ++ Enum.filter(:ets.all(), &is_atom/1)
+  defp process_and_table_names, do: Process.registered() ++ Enum.filter(:ets.all(), &is_atom/1)
 end

@@ -18,8 +18,8 @@ defmodule Netsplit.Steps.State do
   @spec put_new(term, term) :: boolean
   def put_new(key, value), do: :ets.insert_new(__MODULE__, {key, value})
 
-  @spec count(term) :: pos_integer
-  def count(key), do: :ets.update_counter(__MODULE__, key, 1, {key, 0})
+  @spec increment(term) :: pos_integer
+  def increment(key), do: :ets.update_counter(__MODULE__, key, 1, {key, 0})
 
   @doc "The values of the keys that match a pattern, in the order of the keys."
   @spec all(term) :: [term]
@@ -36,8 +36,8 @@ defmodule Netsplit.Steps.State do
   def home?, do: get(:home) == nil
 
   @doc "Whether node b has joined, which happens after the first run of the suite."
-  @spec paired?() :: boolean
-  def paired?, do: get(:other) != nil
+  @spec second_node_joined?() :: boolean
+  def second_node_joined?, do: get(:other) != nil
 
   @doc "Returns the nodes, with node a first."
   @spec nodes() :: [node]
@@ -67,8 +67,8 @@ defmodule Netsplit.Steps.State do
   def on_both(function), do: Enum.map(nodes(), &on(&1, function))
 
   @doc "Returns `default` if the function raises, exits or throws."
-  @spec attempt((() -> term), term) :: term
-  def attempt(function, default \\ nil) do
+  @spec try_or_default((() -> term), term) :: term
+  def try_or_default(function, default \\ nil) do
     function.()
   catch
     _, _ -> default

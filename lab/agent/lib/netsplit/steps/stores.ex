@@ -1,117 +1,133 @@
 defmodule Netsplit.Steps.Stores do
   @moduledoc """
-  Identifies the store that a call accesses. A store has the same name on each node and in each
-  run.
+  Identifies the store that a call accesses. Store names omit pids and serial numbers, so that
+  they match across nodes and runs.
   """
 
   alias Netsplit.Steps.{Journal, Libraries, Program, State}
 
   @compile {:no_warn_undefined, Horde.Registry}
 
-  @servers [GenServer, Agent, :gen_server, :gen_statem, GenStateMachine]
+  @server_modules [GenServer, Agent, :gen_server, :gen_statem, GenStateMachine]
   @supervisors [Supervisor, DynamicSupervisor, Horde.DynamicSupervisor]
-  @messages ~w(call cast get update get_and_update stop whereis)a
+  @server_functions ~w(call cast get update get_and_update stop whereis)a
   @keyed_ets_functions ~w(lookup lookup_element member delete take update_counter update_element)a
   @pubsub [Phoenix.PubSub, Phoenix.Channel.Server]
-  @broadcasts ~w(broadcast broadcast! broadcast_from broadcast_from!)a
-  @writes ~w(insert insert_new delete delete_object delete_all_objects match_delete select_delete
+  @broadcast_functions ~w(broadcast broadcast! broadcast_from broadcast_from!)a
+  @write_functions ~w(insert insert_new delete delete_object delete_all_objects match_delete select_delete
              select_replace take update_counter update_element put erase add add_get sub sub_get exchange
              compare_exchange put_env delete_env register unregister update_value dispatch
              local_broadcast local_broadcast_from)a
 
   @spec write?(atom) :: boolean
-  def write?(function), do: function in @writes
+  def write?(function), do: function in @write_functions
 
   @spec intercepted?(module, atom) :: boolean
-  def intercepted?(module, function), do: family(module, function) != nil
+  def intercepted?(module, function), do: call_category(module, function) != nil
 
-  @spec family(module, atom) :: atom
-  def family(m, f) when m in [:ets, :counters, :atomics] and f == :new, do: :new
-  def family(:dets, :open_file), do: :new
-  def family(m, f) when m in [:ets, :dets, :counters, :atomics] and f != :fun2ms, do: :table
-  def family(:persistent_term, f) when f in [:get, :put, :erase], do: :term
-  def family(m, f) when m in @servers and f in [:start, :start_link], do: :start
-  def family(m, :start_child) when m in @supervisors, do: :start
-  def family(DynamicSupervisor, :terminate_child), do: :pid
-  def family(:erlang, :is_process_alive), do: :pid
-  def family(m, f) when m in @servers and f in @messages, do: :server
-  def family(Process, :whereis), do: :server
-  def family(Ecto.Repo.Supervisor, :start_link), do: :repo
-  def family(_, f) when f in [:start_link, :child_spec, :__struct__], do: nil
-  def family(Registry, _), do: :registry
-  def family(m, _) when m in [Redix, Req, Finch, HTTPoison, Tesla, :httpc], do: :source
-  def family(m, _) when m in [File, :file], do: :file
+  @spec call_category(module, atom) :: atom
+  def call_category(m, f) when m in [:ets, :counters, :atomics] and f == :new, do: :new
+  def call_category(:dets, :open_file), do: :new
 
-  def family(m, f) when m in @pubsub and f in [:local_broadcast, :local_broadcast_from],
+  def call_category(m, f) when m in [:ets, :dets, :counters, :atomics] and f != :fun2ms,
+    do: :table
+
+  def call_category(:persistent_term, f) when f in [:get, :put, :erase], do: :term
+  def call_category(m, f) when m in @server_modules and f in [:start, :start_link], do: :start
+  def call_category(m, :start_child) when m in @supervisors, do: :start
+  def call_category(DynamicSupervisor, :terminate_child), do: :pid
+  def call_category(:erlang, :is_process_alive), do: :pid
+  def call_category(m, f) when m in @server_modules and f in @server_functions, do: :server
+  def call_category(Process, :whereis), do: :server
+  def call_category(Ecto.Repo.Supervisor, :start_link), do: :repo
+  def call_category(_, f) when f in [:start_link, :child_spec, :__struct__], do: nil
+  def call_category(Registry, _), do: :registry
+  def call_category(m, _) when m in [Redix, Req, Finch, HTTPoison, Tesla, :httpc], do: :source
+  def call_category(m, _) when m in [File, :file], do: :file
+
+  def call_category(m, f) when m in @pubsub and f in [:local_broadcast, :local_broadcast_from],
     do: :broadcast
 
-  def family(m, f) when m in @pubsub and f in @broadcasts, do: :publish
+  def call_category(m, f) when m in @pubsub and f in @broadcast_functions, do: :publish
 
-  # The environment is a store only if the application calls `put_env`. Most only read it.
-  def family(Application, f) when f in ~w(put_env delete_env get_env fetch_env fetch_env!)a,
-    do: if(State.get({:called, Application, :put_env}) || not State.home?(), do: :term)
+  # On node a, the environment is a store only if the application calls `put_env`: most only read
+  # it. Node b lacks that information, and always treats it as one.
+  def call_category(Application, f)
+      when f in ~w(put_env delete_env get_env fetch_env fetch_env!)a,
+      do: if(State.get({:called, Application, :put_env}) || not State.home?(), do: :term)
 
-  def family(module, _), do: if(Libraries.of(module), do: :library)
+  def call_category(module, _), do: if(Libraries.stateful_dependency(module), do: :library)
 
   @doc """
   Returns the store that a call accesses, or nil. `target` is its registered or table name, and
   `at` the index of the table argument.
   """
-  @spec of(atom, module, atom, list) :: Journal.store() | nil
-  def of(:table, module, function, arguments) do
+  @spec for_call(atom, module, atom, list) :: Journal.store() | nil
+  def for_call(:table, module, function, arguments) do
     at = if function in [:foldl, :foldr], do: 2, else: 0
-    with %{} = store <- table(module, Enum.at(arguments, at)), do: Map.put(store, :at, at)
+    with %{} = store <- for_table(module, Enum.at(arguments, at)), do: Map.put(store, :at, at)
   end
 
-  def of(:term, :persistent_term, _, [key | _]), do: store(:term, "the persistent term", key)
-  def of(:term, Application, _, [_, key | _]), do: store(:term, "the application setting", key)
-  def of(:server, _, _, [server | _]), do: server(server)
-  def of(:registry, _, _, [name | _]), do: Map.put(registry(name), :target, name)
-  def of(:broadcast, _, _, _), do: %{kind: :broadcast, name: "the local broadcast"}
+  def for_call(:term, :persistent_term, _, [key | _]),
+    do: new_store(:term, "the persistent term", key)
 
-  def of(:library, module, _, arguments) do
-    library = Libraries.of(module)
+  def for_call(:term, Application, _, [_, key | _]),
+    do: new_store(:term, "the application setting", key)
+
+  def for_call(:server, _, _, [server | _]), do: for_server(server)
+  def for_call(:registry, _, _, [name | _]), do: Map.put(for_registry(name), :target, name)
+  def for_call(:broadcast, _, _, _), do: %{kind: :broadcast, name: "the local broadcast"}
+
+  def for_call(:library, module, _, arguments) do
+    library = Libraries.stateful_dependency(module)
     title = "the #{Macro.camelize(to_string(library))} store"
     name = List.first(arguments)
 
     if is_atom(name) and State.on_both(fn -> exists?(name) end) |> Enum.any?(),
-      do: Map.merge(store(:library, title, name), %{target: name, library: library}),
+      do: Map.merge(new_store(:library, title, name), %{target: name, library: library}),
       else: %{kind: :library, name: title, library: library}
   end
 
-  def of(_family, _module, _function, _arguments), do: nil
+  def for_call(_family, _module, _function, _arguments), do: nil
 
   @doc "Returns a hash of the key that the call accesses, or nil if it has no single key."
-  @spec key(Journal.store(), {module, atom, list}) :: integer | nil
-  def key(_, {:persistent_term, _, [key | _]}), do: :erlang.phash2(key)
-  def key(_, {:ets, f, [_, key | _]}) when f in @keyed_ets_functions, do: :erlang.phash2(key)
+  @spec key_hash(Journal.store(), {module, atom, list}) :: integer | nil
+  def key_hash(_, {:persistent_term, _, [key | _]}), do: :erlang.phash2(key)
+  def key_hash(_, {:ets, f, [_, key | _]}) when f in @keyed_ets_functions, do: :erlang.phash2(key)
 
-  def key(_, {:ets, f, [table, row]}) when f in [:insert, :insert_new],
-    do: State.attempt(fn -> :erlang.phash2(elem(row, :ets.info(table, :keypos) - 1)) end)
+  def key_hash(_, {:ets, f, [table, row]}) when f in [:insert, :insert_new],
+    do: State.try_or_default(fn -> :erlang.phash2(elem(row, :ets.info(table, :keypos) - 1)) end)
 
-  def key(%{kind: :library, target: _}, {_, _, [_, key | _]})
+  def key_hash(%{kind: :library, target: _}, {_, _, [_, key | _]})
       when is_binary(key) or is_tuple(key) or is_integer(key),
       do: :erlang.phash2(key)
 
-  def key(_store, _call), do: nil
+  def key_hash(_store, _call), do: nil
 
-  @spec table(module, term) :: Journal.store() | nil
-  def table(:dets, name), do: store(:table, "the DETS table", name)
+  @spec for_table(module, term) :: Journal.store() | nil
+  def for_table(:dets, name), do: new_store(:table, "the DETS table", name)
 
-  def table(:ets, name) when is_atom(name) and name != nil,
-    do: Map.put(State.get({:handle, name}) || store(:table, "the ETS table", name), :target, name)
+  def for_table(:ets, name) when is_atom(name) and name != nil,
+    do:
+      Map.put(
+        State.get({:handle, name}) || new_store(:table, "the ETS table", name),
+        :target,
+        name
+      )
 
-  def table(_module, handle), do: State.get({:handle, handle})
+  def for_table(_module, handle), do: State.get({:handle, handle})
 
   @doc """
   Returns the store for a server's pid or name. The `server` field is a name usable on either
   node.
   """
-  @spec server(term) :: Journal.store() | nil
-  def server(pid) when is_pid(pid), do: server(State.on(node(pid), fn -> name_of(pid) end))
-  def server(nil), do: nil
+  @spec for_server(term) :: Journal.store() | nil
+  def for_server(pid) when is_pid(pid),
+    do: for_server(State.on(node(pid), fn -> name_of(pid) end))
 
-  def server(name),
+  def for_server(nil), do: nil
+
+  def for_server(name),
     do: with(%{} = store <- store_for_name(name), do: Map.put(store, :server, name))
 
   @doc "The application's named servers on this node that get a broadcast with these arguments."
@@ -119,25 +135,28 @@ defmodule Netsplit.Steps.Stores do
   def subscribers([pubsub | rest]) do
     topic = Enum.find(rest, &is_binary/1)
 
-    for {pid, _} <- State.attempt(fn -> Registry.lookup(pubsub, topic) end, []),
+    for {pid, _} <- State.try_or_default(fn -> Registry.lookup(pubsub, topic) end, []),
         {:registered_name, name} when is_atom(name) <- [Process.info(pid, :registered_name)],
         module = module_of(pid),
-        Program.file(module) != nil and function_exported?(module, :handle_info, 2),
-        do: server(name)
+        Program.app_source_path(module) != nil and function_exported?(module, :handle_info, 2),
+        do: for_server(name)
   end
 
-  defp store_for_name({:global, name}), do: store(:cluster, "the global process", name)
+  defp store_for_name({:global, name}), do: new_store(:cluster, "the global process", name)
   defp store_for_name({:via, :global, name}), do: store_for_name({:global, name})
-  defp store_for_name({:via, Registry, key}), do: Map.put(registry(key), :target, elem(key, 0))
-  defp store_for_name({:via, _, key}), do: store(:cluster, "the registry", key)
+
+  defp store_for_name({:via, Registry, key}),
+    do: Map.put(for_registry(key), :target, elem(key, 0))
+
+  defp store_for_name({:via, _, key}), do: new_store(:cluster, "the registry", key)
   defp store_for_name({name, node}) when node == node(), do: store_for_name(name)
 
   # Name the store after the module, since a name such as `:"room_#{code}"` differs between runs.
   defp store_for_name(name) when is_atom(name) do
     module = fn node -> State.on(node, fn -> module_of(Process.whereis(name)) end) end
-    own = if Program.file(name) == nil, do: Enum.find_value(State.nodes(), module)
-    shown = if Program.file(own), do: own, else: name
-    Map.put(store(:process, "the process", shown), :target, name)
+    own = if Program.app_source_path(name) == nil, do: Enum.find_value(State.nodes(), module)
+    shown = if Program.app_source_path(own), do: own, else: name
+    Map.put(new_store(:process, "the process", shown), :target, name)
   end
 
   defp store_for_name(_other), do: nil
@@ -149,13 +168,13 @@ defmodule Netsplit.Steps.Stores do
       cond do
         global -> {:global, global}
         name != [] -> name
-        true -> Enum.find_value(links, &State.attempt(fn -> via(&1, pid) end))
+        true -> Enum.find_value(links, &State.try_or_default(fn -> via_name(&1, pid) end))
       end
     end
   end
 
   # Finds a process's `:via` name through one of its links, since a registry links to its members.
-  defp via(link, pid) do
+  defp via_name(link, pid) do
     {:registered_name, name} = Process.info(link, :registered_name)
 
     {module, registry} =
@@ -187,16 +206,16 @@ defmodule Netsplit.Steps.Stores do
   def exists?(name),
     do: is_atom(name) and (Process.whereis(name) != nil or :ets.whereis(name) != :undefined)
 
-  @spec registry(term) :: Journal.store()
-  def registry(name), do: store(:registry, "the Registry", name)
+  @spec for_registry(term) :: Journal.store()
+  def for_registry(name), do: new_store(:registry, "the Registry", name)
 
-  defp store(kind, title, key), do: %{kind: kind, name: title <> name_suffix(key)}
+  defp new_store(kind, title, key), do: %{kind: kind, name: title <> name_suffix(key)}
 
   defp name_suffix(key) when is_tuple(key) and key != {}, do: name_suffix(elem(key, 0))
-  defp name_suffix(key) when is_atom(key), do: " " <> without_serial(inspect(key))
+  defp name_suffix(key) when is_atom(key), do: " " <> mask_serial_numbers(inspect(key))
   defp name_suffix(_key), do: ""
 
-  defp without_serial(name) do
+  defp mask_serial_numbers(name) do
     if :binary.last(name) in ?0..?9 or :binary.last(name) == ?",
       do: String.replace(name, ~r/\d{2,}|(?<=[_-])\d/, "N"),
       else: name

@@ -46,19 +46,20 @@ defmodule Netsplit.Steps.Suite do
     callbacks = Application.get_env(:ex_unit, :after_suite, [])
     Application.put_env(:ex_unit, :after_suite, [])
     Control.pause(:suite_ready, nil)
-    # In an umbrella Mix goes on to the next child, and takes its lock over TCP.
+    # Exempt this process: in an umbrella, Mix continues with the next app and takes a lock over
+    # TCP.
     Netsplit.Fence.exempt_process()
     tap(ExUnit.run(), &State.put({:after_suite, File.cwd!()}, {callbacks, &1}))
   end
 
   def hook(name, arguments, original) do
-    note(name, List.last(arguments))
+    handle_ex_unit_event(name, List.last(arguments))
     apply(original, arguments)
   end
 
-  defp note(:register, pid), do: State.put(:tester, pid)
+  defp handle_ex_unit_event(:register, pid), do: State.put(:tester, pid)
 
-  defp note(:test_started, _test) do
+  defp handle_ex_unit_event(:test_started, _test) do
     Journal.open()
     patcher = State.get(:patcher)
 
@@ -70,7 +71,7 @@ defmodule Netsplit.Steps.Suite do
       do: Journal.invalidate_run("its setup replaces code on one node only")
   end
 
-  defp note(:test_finished, %{state: state, tags: tags} = test) do
+  defp handle_ex_unit_event(:test_finished, %{state: state, tags: tags} = test) do
     journal = Journal.close()
 
     if state == nil or elem(state, 0) in [:failed, :invalid] do
@@ -78,22 +79,22 @@ defmodule Netsplit.Steps.Suite do
       parameters = Map.get(test, :parameters, %{})
       name = String.replace_prefix(Atom.to_string(test.name), "test ", "")
       name = if parameters == %{}, do: name, else: "#{name} with #{inspect(parameters)}"
-      about = %{id: id, name: name, path: Modules.relative(tags.file), line: tags.line}
-      run = Map.merge(journal, %{test: about, failure: failure(state, test.module)})
+      about = %{id: id, name: name, path: Modules.relative_path(tags.file), line: tags.line}
+      run = Map.merge(journal, %{test: about, failure: describe_failure(state, test.module)})
       State.put_new({:known, id}, {test.module, test.name, parameters, File.cwd!()})
-      if State.paired?(), do: State.put(:run, run), else: Control.emit(:test_ran, run)
+      if State.second_node_joined?(), do: State.put(:run, run), else: Control.emit(:test_ran, run)
     end
   end
 
-  defp failure(nil, _module), do: nil
-  defp failure({:invalid, %{state: state}}, module), do: failure(state, module)
+  defp describe_failure(nil, _module), do: nil
+  defp describe_failure({:invalid, %{state: state}}, module), do: describe_failure(state, module)
 
-  defp failure({:failed, [{kind, reason, stack} | _]}, module) do
+  defp describe_failure({:failed, [{kind, reason, stack} | _]}, module) do
     lines = for {^module, _, _, location} <- stack, do: location[:line]
-    %{message: message(kind, reason, stack), line: List.first(lines)}
+    %{message: failure_message(kind, reason, stack), line: List.first(lines)}
   end
 
-  defp message(_, %{__struct__: ExUnit.AssertionError} = error, _),
+  defp failure_message(_, %{__struct__: ExUnit.AssertionError} = error, _),
     do:
       error
       |> Exception.message()
@@ -102,8 +103,8 @@ defmodule Netsplit.Steps.Suite do
       |> String.replace(~r/\s*\n\s*(?=\w+: )/, "; ")
       |> Text.one_line()
 
-  defp message({:EXIT, _}, reason, _), do: Text.exit_reason(reason)
-  defp message(kind, reason, stack), do: Text.failure(kind, reason, stack)
+  defp failure_message({:EXIT, _}, reason, _), do: Text.exit_reason(reason)
+  defp failure_message(kind, reason, stack), do: Text.failure(kind, reason, stack)
 
   @spec rerun(String.t(), map) :: map
   def rerun(id, placement) do
@@ -140,7 +141,7 @@ defmodule Netsplit.Steps.Suite do
   def finish do
     for {callbacks, result} <- State.take({:after_suite, :_}),
         callback <- callbacks,
-        do: State.attempt(fn -> callback.(result) end)
+        do: State.try_or_default(fn -> callback.(result) end)
 
     nil
   end

@@ -1,6 +1,6 @@
 defmodule Mix.Netsplit.Input.Otp25 do
   @moduledoc false
-  # The relay for OTP 25, whose I/O server keeps the bytes as they came.
+  # Relays standard input on OTP 25, whose I/O server leaves the bytes undecoded.
 
   @spec run((iodata() -> term())) :: :ok
   def run(deliver) do

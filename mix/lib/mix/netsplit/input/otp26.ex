@@ -1,13 +1,14 @@
 defmodule Mix.Netsplit.Input.Otp26 do
   @moduledoc false
-  # The relay for OTP 26 and 27. Their I/O server reads only a line or a count, and either would
-  # block on a key or a message of LSP. So this copies what `:user_drv` sends to that server.
+  # Relays standard input on OTP 26 and 27. Their I/O server reads only a line or a fixed length,
+  # and either would block on a keypress or an LSP message. So this module copies the data that
+  # `:user_drv` sends to that server.
   #
-  # By then the VM has decoded the input: as UTF-8, but as Latin-1 after an invalid byte, and under
-  # LANG=C until Elixir has started.
+  # The VM has already decoded that data, normally as UTF-8. It uses Latin-1 after an invalid
+  # byte, and under LANG=C until Elixir has started.
 
   # The gzip magic number and the UTF-16 byte order marks, decoded as Latin-1.
-  @binary_formats ["\u001F\u008B", "\u00FF\u00FE", "\u00FE\u00FF"]
+  @binary_format_prefixes ["\u001F\u008B", "\u00FF\u00FE", "\u00FE\u00FF"]
   @chunks_per_packet 1024
 
   @spec run((iodata() -> term())) :: :ok
@@ -15,24 +16,24 @@ defmodule Mix.Netsplit.Input.Otp26 do
     ended? = Process.whereis(:user_drv_reader) == nil
     :sys.suspend(:user_drv, :infinity)
     {:messages, unread} = Process.info(Process.whereis(:user), :messages)
-    for {_, event} <- unread, do: copy(event, self())
-    if ended?, do: copy(:eof, self())
-    :sys.install(:user_drv, {__MODULE__, &observe/3, self()}, :infinity)
+    for {_, event} <- unread, do: forward_input(event, self())
+    if ended?, do: forward_input(:eof, self())
+    :sys.install(:user_drv, {__MODULE__, &on_user_drv_event/3, self()}, :infinity)
     :sys.resume(:user_drv, :infinity)
     serve(deliver, nil)
     :sys.remove(:user_drv, __MODULE__, :infinity)
   end
 
-  defp observe(relay, event, _) do
+  defp on_user_drv_event(relay, event, _) do
     with {:in, {:info, {reader, event}}, _} when is_reference(reader) <- event,
-         do: copy(event, relay)
+         do: forward_input(event, relay)
 
     relay
   end
 
-  defp copy({:data, text}, relay) when text != "", do: send(relay, {:input, text})
-  defp copy(:eof, relay), do: send(relay, {:input, ""})
-  defp copy(_, _), do: :ok
+  defp forward_input({:data, text}, relay) when text != "", do: send(relay, {:input, text})
+  defp forward_input(:eof, relay), do: send(relay, {:input, ""})
+  defp forward_input(_, _), do: :ok
 
   defp serve(deliver, format) do
     with :read <- receive(do: (request when request in [:read, :close] -> request)) do
@@ -61,7 +62,7 @@ defmodule Mix.Netsplit.Input.Otp26 do
   end
 
   defp format_of(text),
-    do: if(String.starts_with?(text, @binary_formats), do: :binary, else: :text)
+    do: if(String.starts_with?(text, @binary_format_prefixes), do: :binary, else: :text)
 
   defp encode(text, :binary) do
     for <<char::utf8 <- text>>, do: if(char < 256, do: char, else: <<char::utf8>>)

@@ -8,7 +8,7 @@ defmodule Netsplit.Database.SQLite.Driver do
   alias Netsplit.Database.SQLite.{Locks, Query, Target}
   alias Netsplit.Patch
 
-  @callbacks [
+  @wrapped_callbacks [
     connect: 1,
     handle_begin: 2,
     handle_commit: 2,
@@ -21,7 +21,7 @@ defmodule Netsplit.Database.SQLite.Driver do
   @spec install() :: :ok
   def install do
     Patch.wrap(Exqlite.Sqlite3, [open: 1, open: 2], {__MODULE__, :open})
-    Patch.wrap(Exqlite.Connection, @callbacks, {__MODULE__, :callback})
+    Patch.wrap(Exqlite.Connection, @wrapped_callbacks, {__MODULE__, :callback})
   end
 
   @doc false
@@ -46,14 +46,14 @@ defmodule Netsplit.Database.SQLite.Driver do
     sql = IO.iodata_to_binary(query.statement)
 
     if options[:netsplit_snapshot],
-      do: snapshot(sql, query, state),
-      else: execute(sql, state.db, arguments, original)
+      do: run_snapshot_query(sql, query, state),
+      else: execute_tracking_changes(sql, state.db, arguments, original)
   end
 
   def callback(name, arguments, original), do: Locks.run(name, arguments, original)
 
-  defp snapshot(sql, query, state) do
-    case Query.snapshot(state.db, sql, Map.get(state, Query, [])) do
+  defp run_snapshot_query(sql, query, state) do
+    case Query.read_snapshot(state.db, sql, Map.get(state, Query, [])) do
       {{:error, reason}, _} ->
         {:error, RuntimeError.exception(to_string(reason)), state}
 
@@ -63,10 +63,10 @@ defmodule Netsplit.Database.SQLite.Driver do
     end
   end
 
-  defp execute(sql, db, arguments, original) do
+  defp execute_tracking_changes(sql, db, arguments, original) do
     # The count includes the rows of triggers and cascades.
     count = fn ->
-      if not match?("SELECT " <> _, sql), do: Query.value(db, "SELECT total_changes()")
+      if not match?("SELECT " <> _, sql), do: Query.select_value(db, "SELECT total_changes()")
     end
 
     before = count.()

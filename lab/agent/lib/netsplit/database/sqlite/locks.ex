@@ -44,12 +44,16 @@ defmodule Netsplit.Database.SQLite.Locks do
 
   defp racing?, do: Process.whereis(Probe) != nil
 
-  @doc "Runs a callback of `Exqlite.Connection`."
+  @doc """
+  Runs a callback of `Exqlite.Connection`. During a race, retries it while the database is locked.
+  """
   @spec run(atom, list, function) :: term
   def run(name, arguments, original) do
     case List.last(arguments) do
       %{__MODULE__ => %{timeout: timeout}} = state ->
-        arguments = if name == :handle_begin, do: begin(hd(arguments), state), else: arguments
+        arguments =
+          if name == :handle_begin, do: prepare_begin(hd(arguments), state), else: arguments
+
         keep_handler_off(retry_while_busy(name, fn -> apply(original, arguments) end, timeout))
 
       _other ->
@@ -59,7 +63,7 @@ defmodule Netsplit.Database.SQLite.Locks do
 
   # A deferred `BEGIN` takes no lock. The other modes take the write lock, so they are steps of
   # the schedule.
-  defp begin(options, %{:transaction_status => :idle, __MODULE__ => own} = state) do
+  defp prepare_begin(options, %{:transaction_status => :idle, __MODULE__ => own} = state) do
     options = if own.single?, do: Keyword.put(options, :mode, :immediate), else: options
     mode = options[:mode] || Map.get(state, :default_transaction_mode)
 
@@ -74,7 +78,7 @@ defmodule Netsplit.Database.SQLite.Locks do
     [options, state]
   end
 
-  defp begin(options, state), do: [options, state]
+  defp prepare_begin(options, state), do: [options, state]
 
   defp retry_while_busy(name, callback, timeout) do
     reply = callback.()
@@ -108,7 +112,7 @@ defmodule Netsplit.Database.SQLite.Locks do
   defp keep_handler_off({:ok, %{statement: sql}, _result, state} = reply) do
     with true <- sql |> IO.iodata_to_binary() |> String.downcase() =~ "busy_timeout",
          timeout when is_integer(timeout) and timeout > 0 <-
-           Query.value(state.db, "PRAGMA busy_timeout") do
+           Query.select_value(state.db, "PRAGMA busy_timeout") do
       Sqlite3.execute(state.db, "PRAGMA busy_timeout = 0")
       put_elem(reply, 3, Map.update!(state, __MODULE__, &%{&1 | timeout: timeout}))
     else
@@ -118,7 +122,7 @@ defmodule Netsplit.Database.SQLite.Locks do
 
   defp keep_handler_off(reply), do: reply
 
-  # Pauses the process, and excludes its statement from the count of running statements meanwhile.
+  # Pauses a process of either racing call. While paused, its statement is not counted as running.
   defp pause(state, label) do
     if Pause.side() in [:a, :b] do
       run = Pause.get_in_run(:run)

@@ -10,19 +10,19 @@ defmodule Netsplit.Database.SQLite.Query do
 
   @max_prepared 16
 
-  @spec value(reference, String.t()) :: term
-  def value(db, sql) do
-    {value, prepared} = value(db, sql, [])
+  @spec select_value(reference, String.t()) :: term
+  def select_value(db, sql) do
+    {value, prepared} = select_value(db, sql, [])
     for {_, statement} <- prepared, do: Sqlite3.release(db, statement)
     value
   end
 
   @doc """
-  Like `value/2`, but caches the prepared statement: a snapshot query takes several times as long
+  Like `select_value/2`, but caches the prepared statement: a snapshot query takes several times as long
   to prepare as to run.
   """
-  @spec value(reference, String.t(), prepared) :: {term, prepared}
-  def value(db, sql, prepared) do
+  @spec select_value(reference, String.t(), prepared) :: {term, prepared}
+  def select_value(db, sql, prepared) do
     with {:ok, statement} <- prepare(db, sql, prepared),
          {:ok, [[value]]} <- Sqlite3.fetch_all(db, statement) do
       {value, Enum.take([{sql, statement} | List.keydelete(prepared, sql, 0)], @max_prepared)}
@@ -41,13 +41,13 @@ defmodule Netsplit.Database.SQLite.Query do
   @doc """
   Reads a snapshot on a test's connection. `sql` is a query that returns the snapshot query.
   """
-  @spec snapshot(reference, String.t(), prepared) :: {term, prepared}
-  def snapshot(db, sql, prepared) do
+  @spec read_snapshot(reference, String.t(), prepared) :: {term, prepared}
+  def read_snapshot(db, sql, prepared) do
     # A transaction that has read no longer waits for the write lock, which the sandbox of the last
     # test may still hold. This statement takes the lock, and changes no row.
     Sqlite3.execute(db, "PRAGMA incremental_vacuum(1)")
 
-    with {query, prepared} when is_binary(query) <- value(db, sql, prepared),
-         do: value(db, query, prepared)
+    with {query, prepared} when is_binary(query) <- select_value(db, sql, prepared),
+         do: select_value(db, query, prepared)
   end
 end

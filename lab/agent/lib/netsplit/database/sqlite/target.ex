@@ -3,30 +3,33 @@ defmodule Netsplit.Database.SQLite.Target do
 
   alias Netsplit.Database.Target
 
-  @memory ":memory:"
+  @in_memory_database ":memory:"
 
   @doc """
   Returns the target, whose `database` is the file's real path, or `:memory:` without a file.
   """
   @spec of(keyword) :: Target.t()
-  def of(options), do: %{addresses: [], database: options[:database] && file(options[:database])}
+  def of(options),
+    do: %{addresses: [], database: options[:database] && database_path(options[:database])}
 
-  defp file(name) when name in [:memory, @memory, ""], do: @memory
-  defp file(name) when not is_binary(name), do: file(to_string(name))
+  defp database_path(name) when name in [:memory, @in_memory_database, ""],
+    do: @in_memory_database
 
-  defp file("file:" <> _ = uri) do
+  defp database_path(name) when not is_binary(name), do: database_path(to_string(name))
+
+  defp database_path("file:" <> _ = uri) do
     %{path: path, query: query} = URI.parse(uri)
     parameters = URI.decode_query(query || "")
 
     if parameters["mode"] == "memory" or parameters["vfs"] == "memdb",
-      do: @memory,
-      else: file(URI.decode(path || ""))
+      do: @in_memory_database,
+      else: database_path(URI.decode(path || ""))
   end
 
-  defp file(path), do: path |> Path.absname() |> Path.expand() |> Netsplit.Files.real()
+  defp database_path(path), do: path |> Path.absname() |> Path.expand() |> Netsplit.Files.real()
 
   @spec memory?(keyword) :: boolean
-  def memory?(options), do: of(options).database == @memory
+  def memory?(options), do: of(options).database == @in_memory_database
 
   @doc """
   Points the options at the target file. Uses normal locking, since the lab's connection shares

@@ -13,17 +13,17 @@ defmodule Netsplit.Drill.Script.Answers do
   @doc "Marks a single node's result, so that a list is not mistaken for per-node results."
   @spec mark_single(value) :: value when value: term
   def mark_single(answer) do
-    if falsy_somewhere?(answer), do: Process.put({__MODULE__, answer}, false)
+    if falsy_on_some_node?(answer), do: Process.put({__MODULE__, answer}, false)
     answer
   end
 
   @spec truthy?(term) :: boolean
-  def truthy?(value), do: value not in [nil, false] and not falsy_somewhere?(value)
+  def truthy?(value), do: value not in [nil, false] and not falsy_on_some_node?(value)
 
   @doc "Asserts or refutes a value. `code` is the assertion, and `message` the user's own, if any."
   @spec check(:assert | :refute, value, Macro.t(), String.t() | keyword) :: value when value: term
   def check(name, value, code, message \\ []) do
-    each? = falsy_somewhere?(value)
+    each? = falsy_on_some_node?(value)
     answers = if each?, do: value, else: [value]
 
     {holds?, expected} =
@@ -43,8 +43,8 @@ defmodule Netsplit.Drill.Script.Answers do
 
   # Whether the value is a list of per-node results that is empty or has a falsy entry. An
   # unmarked list of booleans counts too, since a `for` over the nodes produces one.
-  defp falsy_somewhere?(list) when length(list) >= 0,
+  defp falsy_on_some_node?(list) when length(list) >= 0,
     do: Process.get({__MODULE__, list}, false in list and Enum.all?(list, &is_boolean/1))
 
-  defp falsy_somewhere?(_value), do: false
+  defp falsy_on_some_node?(_value), do: false
 end

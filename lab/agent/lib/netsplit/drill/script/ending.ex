@@ -1,7 +1,7 @@
 defmodule Netsplit.Drill.Script.Ending do
   @moduledoc """
-  Tells how a script ended. It has `failed` if the application did not do what the script expects,
-  and is `invalid` if the script itself is at fault.
+  Determines a script's outcome: `:finished`, `:failed` if the application did not do what the
+  script expects, or `:invalid` if the script itself is at fault.
   """
 
   alias Netsplit.Drill.{Script, Text}
@@ -12,8 +12,8 @@ defmodule Netsplit.Drill.Script.Ending do
   @spec start() :: atom
   def start, do: :ets.new(__MODULE__, [:named_table, :public])
 
-  @spec of(function) :: t
-  def of(script) do
+  @spec run_script(function) :: t
+  def run_script(script) do
     # Trap exits, so that the script survives a task whose node is killed during a call.
     Process.flag(:trap_exit, true)
     script.()
@@ -36,8 +36,8 @@ defmodule Netsplit.Drill.Script.Ending do
   def invalid(text, site), do: %{outcome: :invalid, text: text, line: site.line}
 
   @doc """
-  Raises `reason` unchanged, so that a script can catch it. Records `ending` as the script's
-  outcome in case it does not.
+  Raises `reason` unchanged, so that a script can catch it. Records `ending` as the outcome to
+  report if the error goes uncaught.
   """
   @spec raise_as(t, kind, term, Exception.stacktrace()) :: no_return
   def raise_as(ending, kind, reason, stack) do
@@ -50,7 +50,7 @@ defmodule Netsplit.Drill.Script.Ending do
   def raise_remote(text, site, kind, reason, stack) do
     ending =
       if is_struct(reason, ExUnit.AssertionError),
-        do: assertion(reason, %{line: line(stack) || site.line}),
+        do: failed_assertion(reason, %{line: script_line(stack) || site.line}),
         else: failed(text, [], site)
 
     raise_as(ending, kind, reason, stack)
@@ -66,7 +66,7 @@ defmodule Netsplit.Drill.Script.Ending do
 
   @spec describe(kind, term, Exception.stacktrace()) :: t
   def describe(kind, reason, stack),
-    do: recorded_ending(reason) || classify(kind, reason, stack, %{line: line(stack)})
+    do: recorded_ending(reason) || classify(kind, reason, stack, %{line: script_line(stack)})
 
   defp classify(:exit, {reason, {module, _, _}}, stack, _site)
        when module in [Task, Task.Supervised] and reason != :timeout,
@@ -75,10 +75,16 @@ defmodule Netsplit.Drill.Script.Ending do
   defp classify(:exit, {reason, [{_, _, _, _} | _] = inner}, stack, _site),
     do: describe(:error, reason, inner ++ stack)
 
-  defp classify(:error, %ExUnit.AssertionError{} = error, _, site), do: assertion(error, site)
+  defp classify(:error, %ExUnit.AssertionError{} = error, _, site),
+    do: failed_assertion(error, site)
 
   defp classify(:error, {:badmatch, value}, [{Netsplit.Drill.Expressions, _, _, _} | _], site),
-    do: failed("the pattern does not match #{show(value)}", ["right: #{show(value)}"], site)
+    do:
+      failed(
+        "the pattern does not match #{short_text(value)}",
+        ["right: #{short_text(value)}"],
+        site
+      )
 
   defp classify(kind, reason, stack, site) do
     advice = "Correct the script; only code inside `on` runs on a node."
@@ -88,11 +94,13 @@ defmodule Netsplit.Drill.Script.Ending do
   @doc "Adds the values of an assertion's variables to its error, a line each."
   @spec with_variables(Exception.t(), keyword) :: Exception.t()
   def with_variables(error, variables) do
-    lines = for {name, value} <- variables, !is_function(value), do: "\n#{name} = #{show(value)}"
+    lines =
+      for {name, value} <- variables, !is_function(value), do: "\n#{name} = #{short_text(value)}"
+
     %{error | message: Enum.join([error.message | lines])}
   end
 
-  defp assertion(error, site) do
+  defp failed_assertion(error, site) do
     absent = ExUnit.AssertionError.no_value()
     [summary | more] = error.message |> to_string() |> String.split("\n")
     code = if error.expr != absent, do: "`#{Text.one_line(Macro.to_string(error.expr))}`"
@@ -103,15 +111,15 @@ defmodule Netsplit.Drill.Script.Ending do
     values =
       for {name, value} <- [left: left, right: error.right] ++ arguments,
           value != absent,
-          do: "#{name}: #{show(value)}"
+          do: "#{name}: #{short_text(value)}"
 
     lines = for line <- [summary | values] ++ more, line != "", do: Text.shorten(line)
     failed(code || Text.shorten(summary), lines, site)
   end
 
-  defp show(value), do: Text.shorten(Text.value(value))
+  defp short_text(value), do: Text.shorten(Text.value(value))
 
-  defp line(stack) do
+  defp script_line(stack) do
     Enum.find_value(stack, fn
       {Netsplit.Drill.Expressions, _, _, location} -> location[:line]
       _other -> nil

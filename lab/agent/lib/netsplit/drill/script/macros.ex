@@ -17,14 +17,14 @@ defmodule Netsplit.Drill.Script.Macros do
 
   for {name, arity} <- @steps, arguments = Macro.generate_arguments(arity, __MODULE__) do
     defmacro unquote(name)(unquote_splicing(arguments)),
-      do: step(unquote(name), unquote(arguments), __CALLER__)
+      do: quote_step(unquote(name), unquote(arguments), __CALLER__)
   end
 
   for {name, arities} <- @assertions,
       arity <- arities,
       arguments = Macro.generate_arguments(arity, __MODULE__) do
     defmacro unquote(name)(unquote_splicing(arguments)),
-      do: assertion(unquote(name), unquote(arguments), __CALLER__)
+      do: quote_assertion(unquote(name), unquote(arguments), __CALLER__)
   end
 
   defmacro on(nodes, code, options \\ []) do
@@ -58,7 +58,7 @@ defmodule Netsplit.Drill.Script.Macros do
       check
     else
       quote do
-        Script.require_node(unquote(modules), unquote(site(condition, caller)))
+        Script.require_node(unquote(modules), unquote(quote_call_site(condition, caller)))
         unquote(check)
       end
     end
@@ -76,40 +76,47 @@ defmodule Netsplit.Drill.Script.Macros do
   defp uses_script?({name, _, nil}, caller), do: Macro.Env.has_var?(caller, {name, nil})
   defp uses_script?(_part, _caller), do: false
 
-  # The closure, the options and the site of a step that takes an expression or a `do` block.
+  # Returns `[closure, options, call_site]` as AST, for a step that takes an expression or a `do`
+  # block.
   defp closure_arguments(first, second, caller) do
     {code, options} =
       cond do
-        block?(second) -> {body(second), first}
-        block?(first) -> {body(first), Keyword.drop(first, [:do, :rescue, :catch, :else, :after])}
-        true -> {first, second}
+        block?(second) ->
+          {block_body(second), first}
+
+        block?(first) ->
+          {block_body(first), Keyword.drop(first, [:do, :rescue, :catch, :else, :after])}
+
+        true ->
+          {first, second}
       end
 
-    [quote(do: fn -> unquote(code) end), options, site(code, caller)]
+    [quote(do: fn -> unquote(code) end), options, quote_call_site(code, caller)]
   end
 
   defp block?(code), do: Keyword.keyword?(code) and Keyword.has_key?(code, :do)
 
-  defp body(block) do
+  defp block_body(block) do
     case Keyword.take(block, [:do, :rescue, :catch, :else, :after]) do
       [do: code] -> code
       clauses -> {:try, [], [clauses]}
     end
   end
 
-  defp step(name, arguments, caller) do
-    site = site({name, [], arguments}, caller)
+  defp quote_step(name, arguments, caller) do
+    site = quote_call_site({name, [], arguments}, caller)
     quote(do: Script.step(unquote(name), unquote(arguments), unquote(site)))
   end
 
-  defp site({:fn, _, [{:->, _, [[], code]}]}, caller), do: site(code, caller)
+  defp quote_call_site({:fn, _, [{:->, _, [[], code]}]}, caller),
+    do: quote_call_site(code, caller)
 
-  defp site(code, caller) do
+  defp quote_call_site(code, caller) do
     text = Enum.map_join(Netsplit.Source.forms(code), "; ", &Macro.to_string/1)
     Macro.escape(%{line: caller.line, text: Text.one_line(text)})
   end
 
-  defp assertion(name, arguments, caller) do
+  defp quote_assertion(name, arguments, caller) do
     call = assertion_call(name, arguments, caller)
     parts = Enum.to_list(Macro.prewalker(arguments))
 
@@ -118,7 +125,8 @@ defmodule Netsplit.Drill.Script.Macros do
         {name, Macro.var(name, nil)}
       end
 
-    # Showing variables on failure needs a `try`, which would hide those that a pattern binds.
+    # Showing variables on failure needs a `try`, but variables bound inside a `try` do not
+    # outlive it.
     binds? = name not in [:assert, :refute] or Enum.any?(parts, &match?({:=, _, _}, &1))
     call = if binds?, do: call, else: with_variables_on_failure(variables, call)
 

@@ -8,11 +8,11 @@ defmodule Netsplit.Drill.Script.Remote do
     caller = self()
 
     {pid, monitor} =
-      Evaluation.start(fn -> attempt(closure) end, fn -> stay_alive_if_needed(caller) end)
+      Evaluation.start(fn -> run_closure(closure) end, fn -> stay_alive_if_needed(caller) end)
 
     receive do
-      {^pid, {:ok, result}} -> describe(result)
-      {:DOWN, ^monitor, _, _, reason} -> describe({:exit, reason, []})
+      {^pid, {:ok, result}} -> to_reply(result)
+      {:DOWN, ^monitor, _, _, reason} -> to_reply({:exit, reason, []})
     end
   end
 
@@ -30,23 +30,23 @@ defmodule Netsplit.Drill.Script.Remote do
   @spec decode(String.t()) :: term
   def decode(text), do: :erlang.binary_to_term(Base.decode64!(text))
 
-  defp attempt(closure) do
+  defp run_closure(closure) do
     Process.put(__MODULE__, true)
     {:ok, evaluate(decode(closure))}
   catch
     kind, reason -> {kind, reason, __STACKTRACE__}
   end
 
-  defp describe({:ok, value} = result),
+  defp to_reply({:ok, value} = result),
     do: %{outcome: :returned, answer: Text.shorten(Text.value(value)), result: encode(result)}
 
-  defp describe({kind, reason, stack} = result) do
+  defp to_reply({kind, reason, stack} = result) do
     reply = %{outcome: :raised, answer: Text.failure(kind, reason, stack), result: encode(result)}
-    Places.put(reply, :origin, Places.frame(stack))
+    Places.put_location(reply, :origin, Places.user_frame_location(stack))
   end
 
-  # Keeps the process alive if it has links, locks, registrations or tables that would die with
-  # it.
+  # Keeps the process alive if it has links, owns tables, or is monitored (as for a lock or
+  # registration) by a process other than the caller.
   defp stay_alive_if_needed(caller) do
     Process.flag(:trap_exit, true)
     [links: links, monitored_by: monitors] = Process.info(self(), [:links, :monitored_by])

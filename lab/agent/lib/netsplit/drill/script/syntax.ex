@@ -40,7 +40,7 @@ defmodule Netsplit.Drill.Script.Syntax do
 
   defp rewrite_statement({:heal, meta, nil}), do: {:heal, meta, []}
 
-  # `:ok = on(…)` and `[leader] = …` fail as assertions do, so they count as such.
+  # Count a match such as `:ok = on(…)` or `[leader] = …` as an assertion, since it can fail.
   defp rewrite_statement({:=, meta, [pattern, _]} = match) do
     expects? = &(is_atom(&1) or is_number(&1) or is_binary(&1) or match?({:^, _, _}, &1))
 
@@ -114,8 +114,8 @@ defmodule Netsplit.Drill.Script.Syntax do
   defp unpipe(other), do: other
 
   @doc "Rewords the compiler's error for a local call that nothing defines."
-  @spec explain(String.t()) :: String.t()
-  def explain(error) do
+  @spec explain_compile_error(String.t()) :: String.t()
+  def explain_compile_error(error) do
     case Regex.run(~r/^undefined function (\S+)/, error) do
       [_, function] ->
         "#{function} is neither a step nor a function of this file. The steps are on, cut, " <>

@@ -11,16 +11,16 @@ defmodule Netsplit.Record.Fakes.Functions do
   @type facts :: %{acts?: boolean, pure?: boolean, only_ok?: boolean}
 
   # A module that implements a behaviour of these frameworks is application code, never a fake.
-  @frameworks ~w(Ecto Plug Phoenix Oban Ash Spark Absinthe)
+  @framework_namespaces ~w(Ecto Plug Phoenix Oban Ash Spark Absinthe)
   @non_fake_exports [__schema__: 1, __adapter__: 0, __mock_for__: 0, __protocol__: 1, spark_is: 0]
-  @lifecycle ~w(start start_link stop init terminate code_change handle_call handle_cast handle_info
+  @lifecycle_functions ~w(start start_link stop init terminate code_change handle_call handle_cast handle_info
                 handle_continue behaviour_info)a
   @pure_applications [:elixir, :stdlib, :crypto, :logger, :decimal]
-  @stateful [Process, Application, System, File, :application]
+  @stateful_modules [Process, Application, System, File, :application]
 
   @doc "Returns the functions that may imitate a provider. Schemas, plugs and the like have none."
-  @spec of(binary) :: [{{atom, arity}, facts}]
-  def of(beam) do
+  @spec analyze(binary) :: [{{atom, arity}, facts}]
+  def analyze(beam) do
     {:ok, {module, chunks}} = :beam_lib.chunks(beam, [:exports, :attributes])
     exports = chunks[:exports]
     behaviours = chunks[:attributes] |> Keyword.get_values(:behaviour) |> Enum.concat()
@@ -30,14 +30,17 @@ defmodule Netsplit.Record.Fakes.Functions do
         Modules.web?(%{exports: exports}) or Enum.any?(@non_fake_exports, &(&1 in exports)) ->
           []
 
-        Enum.any?(behaviours, &(hd(String.split(inspect(&1), ".")) in @frameworks)) ->
+        Enum.any?(behaviours, &(hd(String.split(inspect(&1), ".")) in @framework_namespaces)) ->
           []
 
         {:__ex_unit__, 0} in exports ->
           Enum.flat_map(behaviours, & &1.behaviour_info(:callbacks))
 
         true ->
-          for {f, _} = one <- exports, Modules.ordinary_name?(f), f not in @lifecycle, do: one
+          for {f, _} = one <- exports,
+              Modules.ordinary_name?(f),
+              f not in @lifecycle_functions,
+              do: one
       end
 
     for [_ | _] <- [names],
@@ -63,7 +66,7 @@ defmodule Netsplit.Record.Fakes.Functions do
       module in [:erlang, Process] and name in [:put, :send, :send_after] ->
         :acts
 
-      module in @stateful or {module, name} == {:erlang, :get} ->
+      module in @stateful_modules or {module, name} == {:erlang, :get} ->
         if module == File, do: :acts, else: :reads
 
       module == :erlang or Application.get_application(module) in @pure_applications ->

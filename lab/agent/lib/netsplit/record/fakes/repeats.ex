@@ -11,26 +11,27 @@ defmodule Netsplit.Record.Fakes.Repeats do
   @typedoc "The arguments of a call, and the state that the fake's process had before it."
   @type sample :: %{arguments: [term], state: {term} | nil}
 
-  @timeout 1_000
+  @timeout_ms 1_000
 
   @spec sample(module, [term]) :: sample
-  def sample(module, arguments), do: %{arguments: arguments, state: state(module)}
+  def sample(module, arguments), do: %{arguments: arguments, state: fake_process_state(module)}
 
-  defp state(module) do
+  defp fake_process_state(module) do
     with pid when is_pid(pid) <- Process.whereis(module),
          {_, _, _} <- :proc_lib.initial_call(pid),
-         do: {:sys.get_state(pid, @timeout)},
+         do: {:sys.get_state(pid, @timeout_ms)},
          else: (_ -> nil)
   catch
     :exit, _ -> nil
   end
 
   @doc """
-  Returns the `Netsplit.Fake.stub/4` options for each function, or `:lock` if it rejects repeats
-  until another function releases it.
+  Returns `Netsplit.Fake.stub/4` options for each function that rejects or ignores a repeat.
+  `:lock` means that it cannot be stubbed: it takes or releases a lock, or its error is not valid
+  on another node.
   """
-  @spec try_all([{mfa, sample}]) :: %{mfa => keyword | :lock}
-  def try_all(samples) do
+  @spec probe_repeats([{mfa, sample}]) :: %{mfa => keyword | :lock}
+  def probe_repeats(samples) do
     for {{module, _, _} = key, sample} <- samples,
         others = for({{^module, _, _} = other, one} <- samples, other != key, do: {other, one}),
         found <- run_isolated(fn -> call_twice(key, sample, others) end),
@@ -42,10 +43,10 @@ defmodule Netsplit.Record.Fakes.Repeats do
   defp call_twice({module, name, _} = key, %{arguments: arguments, state: before}, others) do
     with {state} <- before do
       unless Process.whereis(module), do: Fake.start(module)
-      :sys.replace_state(module, fn _ -> state end, @timeout)
+      :sys.replace_state(module, fn _ -> state end, @timeout_ms)
     end
 
-    call = fn -> {apply(module, name, arguments), state(module)} end
+    call = fn -> {apply(module, name, arguments), fake_process_state(module)} end
     [{first, once}, {second, again}] = [call.(), call.()]
 
     cond do
@@ -89,7 +90,7 @@ defmodule Netsplit.Record.Fakes.Repeats do
       {:DOWN, ^monitor, _, _, {:shutdown, found}} when is_list(found) -> found
       {:DOWN, ^monitor, _, _, _} -> []
     after
-      @timeout ->
+      @timeout_ms ->
         Process.exit(pid, :kill)
         Process.demonitor(monitor, [:flush])
         []

@@ -1,5 +1,5 @@
 defmodule Netsplit.Record.Fakes.TestOnly do
-  @moduledoc "Tells a fake that is compiled with the application from the code that production runs."
+  @moduledoc "Guesses whether a module that is compiled with the application is a test-only fake."
 
   alias Netsplit.Record.{Log, Modules}
 
@@ -20,12 +20,12 @@ defmodule Netsplit.Record.Fakes.TestOnly do
       Enum.any?(other_implementations(module, others), selected?) -> true
       inspect(module) =~ ~r/(Fake|Stub|Mock)(?![a-z])/ -> true
       mentions?(common, module) -> false
-      true -> not Enum.any?(sources(others) -- [path], &mentions?(&1, module))
+      true -> not Enum.any?(source_paths(others) -- [path], &mentions?(&1, module))
     end
   end
 
   # Skip the application module: it may start a fake that production never uses.
-  defp sources(modules),
+  defp source_paths(modules),
     do: for(%{path: path} = one <- modules, {:start, 2} not in one.exports, uniq: true, do: path)
 
   defp other_implementations(module, others) do
@@ -48,14 +48,17 @@ defmodule Netsplit.Record.Fakes.TestOnly do
     case File.read(file) do
       {:ok, text} ->
         String.contains?(text, List.last(parts)) and
-          Enum.any?(Log.memoize({:names, file}, fn -> names(text) end), &:lists.suffix(&1, parts))
+          Enum.any?(
+            Log.memoize({:names, file}, fn -> mentioned_aliases(text) end),
+            &:lists.suffix(&1, parts)
+          )
 
       {:error, _} ->
         false
     end
   end
 
-  defp names(text) do
+  defp mentioned_aliases(text) do
     {_, names} =
       text
       |> Code.string_to_quoted!(warnings: false, emit_warnings: false)
