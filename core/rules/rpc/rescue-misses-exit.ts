@@ -28,13 +28,13 @@ export default {
       // LiveView and channel clients reconnect after a crash, so lower the severity for them. A tuple target is the exception: it may name
       // another node, whose loss would crash them all.
       const rejoins = entryPointsOf(code, callSiteOf(file, call)).every((entry) => entry.kind !== 'callback' || lifetimeOf(entry));
-      const fix = rescueToCatchFix(file, e);
+      const fix = rescueToCatchFix(file, e, call);
       yield {
         range: call.callee,
         message: `\`rescue\` does not catch exits: if the called process is dead or times out, ${isProcess ? 'this process' : 'the caller'} crashes. Use \`catch :exit, _\`.`,
         ...(rejoins && call.args[0]?.kind !== 'tuple' && { severity: 'info' as const }),
         ...(!isProcess && { severity: 'info' as const, strict: !hasDynamicTarget(call) }),
-        ...(fix ? { fix } : { suggestions: () => rescueToCatchSuggestions(file, e) }),
+        ...(fix ? { fix } : { suggestions: () => rescueToCatchSuggestions(file, e, call) }),
       };
     }
   },
@@ -59,7 +59,7 @@ const exitingCallPattern = new RegExp(
 
 /**
  * Whether the called function fails by exiting, and no argument or tuple item is itself a call, except one like `self()`. Other arguments,
- * such as `state.pid`, are assumed not to raise.
+ * such as `[fetch!(id)]`, can still raise, so the edit keeps the `rescue` for them.
  */
 function failsOnlyByExit(call: Call): boolean {
   return exitingCallPattern.test(calledName(call)) && call.args.every(isSimpleArgument);

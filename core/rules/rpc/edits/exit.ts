@@ -4,7 +4,7 @@ import { callBehind, usesOfPattern } from '../../../analysis/values/bindings';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { isStatement, statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, isAtom, type Try, tagOf, tupleItems } from '../../../elixir/ir';
+import { type Call, type Clause, children, descendants, type Expr, isAtom, type Try, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import {
   clauseCode,
@@ -23,6 +23,7 @@ import { restOfBlock } from '../../../lint/edits/statements';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
+import { isOneOf } from '../../../text/one-of';
 import { indentationAt, type TextEdit } from '../../../text/positions';
 import { failureIn, failureInNodeLoop, failureOf, returnsError } from './failure-flow';
 
@@ -91,10 +92,20 @@ function rescueAsCatch(file: FileFacts, body: Expr, pattern: Expr): TextEdit | u
   return at < 0 ? undefined : replace({ start: body.range.end + at, end: body.range.end + at + 'rescue'.length }, 'catch');
 }
 
-export function rescueToCatchFix(file: FileFacts, { body, rescue }: Try): Fix | undefined {
+/** Whether an argument such as `[fetch!(id)]` can raise in the caller, so that the `rescue` must stay. Fields are assumed to exist. */
+function mayRaise(e: Expr): boolean {
+  if (isOneOf(e.kind, 'fn', 'capture')) return false;
+  if (e.kind === 'call') return e.module !== 'Kernel' || e.args.length > 0;
+  if (e.kind === 'map' && e.base) return true;
+  if (e.kind === 'string') return children(e).length > 0;
+  const isData = isOneOf(e.kind, 'atom', 'alias', 'integer', 'float', 'variable', 'attribute', 'field', 'tuple', 'list', 'pair', 'map');
+  return !isData || children(e).some(mayRaise);
+}
+
+export function rescueToCatchFix(file: FileFacts, { body, rescue }: Try, call: Call): Fix | undefined {
   const [clause, ...others] = rescue;
   const pattern = clause?.patterns[0];
-  if (pattern?.kind !== 'variable' || others.length > 0) return undefined;
+  if (pattern?.kind !== 'variable' || others.length > 0 || call.args.some(mayRaise)) return undefined;
   // An exit reason is not an exception struct, so offer the fix only if the variable is just passed on in a tuple.
   if (usesOfPattern(file, pattern).some((use) => parentOf(file, use)?.kind !== 'tuple')) return undefined;
   const keyword = rescueAsCatch(file, body, pattern);
@@ -105,7 +116,7 @@ export function rescueToCatchFix(file: FileFacts, { body, rescue }: Try): Fix | 
  * Suggests `catch :exit` for a `rescue` that uses its variable. An exit reason is not an exception, so the `rescue` is replaced only if the
  * uses are tuples, `inspect` or `Exception.message`.
  */
-export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try): readonly Suggestion[] {
+export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try, call: Call): readonly Suggestion[] {
   const [[first, other], last] = [rescue, rescue.at(-1)];
   const pattern = first?.patterns[0];
   if (!first || !last || !pattern) return [];
@@ -114,7 +125,7 @@ export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try)
   const carriesOver = (by: Expr | undefined) =>
     by?.kind === 'tuple' || (by?.kind === 'call' && (by.name === 'inspect' || messages.includes(by)));
   const keyword = rescueAsCatch(file, body, pattern);
-  if (other || !keyword || !users.every(carriesOver)) {
+  if (other || !keyword || !users.every(carriesOver) || call.args.some(mayRaise)) {
     const outer = indentationAt(file.text, last.range.start).slice(2);
     const result = rescue.some(returnsError) ? '{:error, reason}' : 'exit(reason)';
     const clause = indented(`\ncatch\n  :exit, reason -> ${tabStop(result)}`, outer);
