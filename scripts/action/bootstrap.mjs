@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
 const { GITHUB_OUTPUT = '', RUNNER_TEMP = '', PATH = '' } = process.env;
-const searched = [path.dirname(process.execPath), ...PATH.split(path.delimiter)];
+const searchPath = [path.dirname(process.execPath), ...PATH.split(path.delimiter)];
 
 /** Large tools that the build does not load. */
 const unusedTools = /^(?:@biomejs|@microsoft|@types|@vscode)\/|^(?:axe-core|mocha|playwright-core|tm-grammars|typescript)$/;
@@ -25,7 +25,7 @@ try {
 /** Sets the step output `path` to the running Node. Throws if it cannot build Netsplit. */
 function outputNodePath() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major < 20 || (major === 20 && minor < 10) || !searched.some((folder) => existsSync(path.join(folder, 'npm'))))
+  if (major < 20 || (major === 20 && minor < 10) || !searchPath.some((folder) => existsSync(path.join(folder, 'npm'))))
     throw new Error('Netsplit needs Node 20.10 or later, with npm.');
   setOutputs({ path: process.execPath });
 }
@@ -51,7 +51,7 @@ function build(target) {
   const copy = mkdtempSync(path.join(RUNNER_TEMP, 'netsplit-sources-'));
   /** @type {(program: string, ...args: string[]) => void} */
   const run = (program, ...args) => {
-    const env = { ...process.env, PATH: searched.join(path.delimiter) };
+    const env = { ...process.env, PATH: searchPath.join(path.delimiter) };
     const { status, error } = spawnSync(program, args, { cwd: copy, env, stdio: ['ignore', 'inherit', 'inherit'], timeout: 600_000 });
     if (status !== 0) throw new Error(`Netsplit could not be built: \`${program} ${args[0]}\` failed. ${error?.message ?? 'See the log.'}`);
   };
