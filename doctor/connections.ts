@@ -1,4 +1,7 @@
-/** Condenses the connectivity matrix for display: nodes with the same connections form a group, and each pair of groups has one link. */
+/**
+ * Condenses the connectivity matrix for display: nodes with the same connections form a group, and each pair of groups has at most one
+ * link.
+ */
 import type { NodeView } from './diagnosis';
 
 export interface NodeGroup {
@@ -84,7 +87,10 @@ function withMentionedNodes(views: readonly NodeView[]): readonly NodeView[] {
   return [...byName.values()].sort((one, other) => compare(one.name, other.name));
 }
 
-/** Nodes are alike if they see, and are seen by, the same other nodes, and either all see each other or none does. The largest group is first. */
+/**
+ * Groups nodes that see, and are seen by, the same other nodes. Within a group, either all see each other or none does. The largest group
+ * comes first.
+ */
 function groupByConnections(
   nodes: readonly NodeView[],
   sees: (from: NodeView, to: NodeView) => boolean | undefined,

@@ -18,7 +18,7 @@ import { symptoms } from './symptoms';
 export { ProbeOutputError } from './probe/output';
 export { diagnoseProject, doctorRules, type KnownProject } from './project';
 
-/** Reads logs and the output of the probe in chunks of any size, in bounded memory. */
+/** Reads logs and probe output in chunks of any size. Keeps only the recognized log lines and the probe's records. */
 export interface Doctor {
   /** Begins another input, whose lines count from 1. Not needed for a single input without a name. */
   open(file?: string): void;
@@ -33,7 +33,9 @@ const knownLines = [...lines, ...contextLines];
 const mnesiaRejoinedNote =
   'Mnesia logged a partition, and now runs on all its nodes together. The input does not show whether anything was written in between: if so, compare the tables on the nodes.';
 
-/** Replaces the default epmd port in a cause's texts with the cluster's own, if all nodes use the same one. */
+/**
+ * Replaces the default epmd port in a cause's prose (not its command) with the cluster's own, if all nodes that use epmd share one port.
+ */
 function withEpmdPort(cause: Cause, { members }: Cluster): Cause {
   const [port, another] = new Set(members.flatMap(({ epmd }) => (epmd?.isUsed ? [epmd.port] : [])));
   if (port === undefined || another !== undefined || !/^\d{1,5}$/.test(port)) return cause;

@@ -6,7 +6,7 @@ import { compareSuspects, type Suspect } from './log/suspects';
 /** Causes that report a missing connection without explaining it. */
 const missingLinkCauses: ReadonlySet<string> = new Set(['cluster-partitioned', 'link-missing', 'expected-node-absent']);
 
-/** Damage that a lost connection does to the cluster's state. Each needs its own repair, so it remains a separate cause. */
+/** Damage that a lost connection does to the cluster's state. Each needs its own repair, so it is listed as a separate cause. */
 const stateDamageCauses: ReadonlySet<string> = new Set([
   'called-node-unreachable',
   'registry-name-conflict',
@@ -51,7 +51,10 @@ const wordsOf = ({ text }: Observation): readonly string[] => text.split(/[\s"',
 const isAboutSameNode = (cause: Suspect, { placeholders: { PEER, HOST } }: Suspect): boolean =>
   cause.evidence.flatMap(wordsOf).some((word) => word === PEER || word === HOST);
 
-/** Whether a non-distributed node is the missing peer. Such a node logs no name, so assume that it is if only one node is missing. */
+/**
+ * Whether a node that logged that it is not distributed is the missing peer. Such a node logs no name, so assume a match if all the runtime
+ * evidence of the other suspect names that one peer.
+ */
 const isUnnamedNode = (cause: Suspect, { placeholders: { PEER }, evidence }: Suspect): boolean =>
   cause.id === 'node-not-distributed' &&
   cause.evidence.some(({ log }) => log) &&
@@ -80,7 +83,10 @@ const areLoggedTogether = (a: Suspect, b: Suspect): boolean =>
       b.evidence.some((other) => other.log && other.log.file === log.file && Math.abs(other.log.line - log.line) <= maxCrashLineDistance),
   );
 
-/** Symptoms that also occur on a running node. They explain a failed boot only if they appear as the reason in its crash report. */
+/**
+ * Symptoms that also occur on a running node. They explain a failed boot only if logged within `maxReasonLineDistance` lines after the
+ * crash report's start.
+ */
 const runtimeSymptoms: ReadonlySet<string> = new Set([
   'process-is-not-running',
   'remote-call-fails',

@@ -12,7 +12,7 @@ const toComplete = '_to be completed_';
 
 const howToConfirm = 'Run Elixir code in IEx on one of the nodes and other commands in a shell, and strike out what they rule out.';
 
-/** Text from a log or probe is untrusted, so it appears only in code spans and code blocks, where Markdown is not interpreted. */
+/** Renders the section. Text from a log or probe is untrusted, so it is put in code spans or code blocks, or else escaped. */
 export function investigationSection(investigation: Investigation): Section {
   const { id, title, diagnosis, guide, changes, deployments } = investigation;
   const { causes, nodes = [], unknown } = diagnosis;

@@ -156,7 +156,7 @@ function changeFor({ id, rules, evidence }: Cause, findings: readonly FindingFac
   };
 }
 
-/** Masks secrets. In Elixir, only on lines with a string or a cookie, so that a fencing `token: token` stays readable. */
+/** Masks secrets. In Elixir, only on lines with a quote character or the word `cookie`, so that a fencing `token: token` stays readable. */
 function maskedCode(code: string, path: string): string {
   const isElixir = languageOf(path) === 'elixir';
   const lines = withoutCarets(code).split('\n');

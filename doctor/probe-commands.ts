@@ -5,7 +5,7 @@ export interface ProbeCommand {
   readonly command: string;
 }
 
-/** `release` is the name of the project's release; a placeholder stands for one that is unknown or not safe in a shell. */
+/** Returns one command per platform. Uses the placeholder `APP` if the release name is unknown or not safe in a shell. */
 export function probeCommands(release: string | undefined): readonly ProbeCommand[] {
   const script = `bin/${release !== undefined && /^\w+$/.test(release) ? release : 'APP'}`;
   return [
@@ -16,7 +16,10 @@ export function probeCommands(release: string | undefined): readonly ProbeComman
   ];
 }
 
-/** For pasting into a POSIX shell. The command comes last, where its placeholders are easy to edit. */
+/**
+ * Prefixes the command with the assignment of `PROBE`, for pasting into a POSIX shell. The command comes last, where its placeholders are
+ * easy to edit.
+ */
 export function withProbeScript(command: string, script: string): string {
   return `PROBE='${script.replaceAll("'", "'\\''")}'\n${command}`;
 }

@@ -17,7 +17,10 @@ export interface KnownProject {
   readonly names?: ProjectNameMap;
 }
 
-/** The project's names, with the base name of its nodes: the one that discovery dials, or else the one that they start with. */
+/**
+ * Returns the project's names, plus the nodes' base name if the files give exactly one. Prefers the name that discovery dials to the one
+ * that the nodes start with.
+ */
 export function namesIn({ names, formation }: Pick<KnownProject, 'names' | 'formation'>): ProjectNameMap {
   const basenames = (formation?.deployments ?? []).flatMap(({ discovery, nodeName }) => {
     const dialled = discovery.flatMap(({ dials, hosts }) => (dials.kind === 'unknown' || hosts ? [] : dials.value.basename));
@@ -166,7 +169,10 @@ function longNames({ distribution }: Deployment): Fact<unknown> | false {
   return knownValue(distribution) === 'long' && distribution;
 }
 
-/** Tailors a cause's generic advice to the project: uses the advice of a cited finding, or omits steps that the files already take. */
+/**
+ * Tailors a cause's generic advice to the project: uses the advice of a cited finding (for cluster formation causes only), or omits steps
+ * that the files already take.
+ */
 export function withProjectAdvice(cause: Cause, formation: Formation | undefined): Cause {
   const rules = [...cause.rules, ...(formation?.contradictions ?? []).map(({ rule }) => rule)];
   const [fix] = cause.evidence.flatMap(({ text, place, rule = rules.find((id) => text.endsWith(` (${id})`)) }) => {

@@ -69,7 +69,7 @@ export const symptoms: readonly Symptom[] = [
   queriesFailUnderLoad,
 ];
 
-/** The symptoms that a rule's pattern causes, in order. */
+/** Returns the symptoms with a cause that this rule detects, in catalogue order. */
 export function symptomsOfRule(rule: string): readonly Symptom[] {
   return symptoms.filter((symptom) => symptom.hypotheses.some((hypothesis) => hypothesis.rules.includes(rule)));
 }

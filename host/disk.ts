@@ -73,12 +73,12 @@ function tooLarge(size: number, limit = maxFileSize): NotText {
 }
 
 /**
- * Reads a consistent snapshot of a file, rejecting one above `limit` bytes. Reads only regular files: a project may contain links to
- * devices, which never end, and to pipes, which may block forever.
+ * Reads a file of at most `limit` bytes, retrying if its size or modification time changes meanwhile. Reads only regular files: a project
+ * may contain links to devices, which never end, and to pipes, which may block forever.
  */
 export function readRegularFile(file: string, limit = maxFileSize): Buffer | NotText | UnreadableEntry | MissingEntry {
   try {
-    // Without the flag, which is undefined on Windows, opening a pipe waits for somebody to write to it.
+    // Without `O_NONBLOCK` (undefined on Windows), opening a pipe would wait for a writer.
     const descriptor = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
     try {
       return readOpen(descriptor, limit);

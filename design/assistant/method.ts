@@ -17,7 +17,7 @@ function bodyOf(heading: string): string {
 
 const sections = (...headings: readonly string[]): string => headings.map((heading) => `## ${heading}\n\n${bodyOf(heading)}`).join('\n\n');
 
-/** Some MCP clients truncate a server's instructions at 2 KB, so this has no examples. */
+/** The method without its examples, because some MCP clients truncate a server's instructions at 2 KB. */
 export const shortMethod: string = sections('Tools', 'Method');
 
 const method = `${shortMethod}\n\n${sections('Run', 'Reproduce', 'Fix')}`;
@@ -47,15 +47,15 @@ export const tasks = {
   },
 } satisfies Readonly<Record<string, Task>>;
 
-/** `subject` is Markdown, in which the caller has quoted all code and logs. */
+/** Builds the prompt for a task. `subject` is Markdown, in which the caller has already quoted all code and logs. */
 export function promptOf({ title }: Task, subject?: string): string {
   return [bodyOf(title), ...(subject ? [subject] : []), method].join('\n\n');
 }
 
-/** Claude Code reads only the second; Codex reads only the first. */
+/** The skill is written to both paths: Codex reads only the first, and Claude Code only the second. */
 export const skillPaths = ['.agents/skills/netsplit/SKILL.md', '.claude/skills/netsplit/SKILL.md'] as const;
 
-/** Assistants read this section of `AGENTS.md` before every task, so it only points to the method. */
+/** Assistants read this section of `AGENTS.md` before every task, so it lists the tools and leaves the method to the skill file. */
 export const agentsSection: Section = {
   id: 'assistant',
   heading: '## Distributed Elixir',
@@ -65,7 +65,7 @@ export const agentsSection: Section = {
 ${bodyOf('Tools')}`,
 };
 
-/** A JSON string is also a YAML string. */
+/** Quotes the description as JSON, since a JSON string is also a valid YAML string. */
 const frontMatter = (name: string, description: string): string => `---\nname: ${name}\ndescription: ${JSON.stringify(description)}\n---`;
 
 /** Returns `SKILL.md` in the Agent Skills format. An assistant decides from the description alone whether to load it. */

@@ -28,7 +28,7 @@ export function withSafeAliases(template: string, rename: (text: string) => stri
   });
   if (hiding.size === 0) return declared;
   const code = maskLiterals(declared);
-  // A call also counts within a string, where it may be interpolated.
+  // A module name followed by `.function` counts as code even within a string, where the call may be interpolated.
   const isCode = (name: string, at: number) => code.startsWith(name, at) || /^\.[a-z]/.test(declared.slice(at + name.length));
   return declared.replace(moduleRootPattern, (name, at: number) => (isCode(name, at) && hiding.get(name)) || name);
 }

@@ -11,7 +11,7 @@ export function withMembers(text: string, count: number): string {
   });
 }
 
-/** Adapts a partition test or its description to `count` nodes: at least three, so that one side is larger, and at most five. */
+/** Adapts a partition test or its description to `count` nodes, clamped to between three (the fewest with a majority side) and five. */
 export function withTestNodes(text: string, count: number): string {
   const size = Math.max(3, Math.min(5, count));
   const minority = Math.floor((size - 1) / 2);

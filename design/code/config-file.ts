@@ -67,7 +67,7 @@ export class Configuration {
     private readonly folder: string,
   ) {}
 
-  /** Every place that sets this key of an application. */
+  /** Returns every setting of this application and key in the files listed in `configFiles`. */
   find(app: string, key: string): readonly Setting[] {
     return configFiles
       .flatMap((name) => settingsIn(`${this.folder}/${name}`, this.draft.read(`${this.folder}/${name}`) ?? ''))
@@ -102,7 +102,10 @@ export class Configuration {
     return { path, text: own.map((block) => `${block}\n`).join('\n') };
   }
 
-  /** Whether the project already configures a key that the block sets. If so, adds a note for the user, except for test settings. */
+  /**
+   * Whether the project already configures a key that the block sets; for test settings, an option name must match too. On a match outside
+   * tests, adds a note for the user.
+   */
   private has(block: string, forTests: boolean): boolean {
     for (const { app, key, options } of settingsIn('', block)) {
       const found = this.find(app, key).filter(({ inTest }) => inTest === forTests);

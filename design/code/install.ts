@@ -92,7 +92,7 @@ function servicesFor(recipe: Recipe, { project, app, draft, starts, write }: Ins
 
 function packagesFor(recipe: Recipe, { usesRepo, usesPubSub }: Services, { project, settings }: InstallTarget): Recipe['needs'] {
   const lacksDriver = isOnPostgres(project) && project.locked?.postgrex === undefined;
-  // Postgrex encodes JSON with Jason unless it is given another library, and does not depend on it. Phoenix's generator lists it.
+  // Postgrex encodes JSON with Jason by default, but does not pull Jason in. A generated Phoenix project already lists Jason.
   const storesJson = recipe.needs.includes('oban') || mentions(recipe, /, :map\b|\bjsonb\b/);
   const hasJson =
     project.dependencies.includes('phoenix') || project.locked?.jason !== undefined || settings.find('postgrex', 'json_library').length > 0;
@@ -138,7 +138,7 @@ function addNotes(recipe: Recipe, services: Services, children: readonly string[
   for (const text of recipe.notes ?? []) note(text);
 }
 
-/** Another application of the umbrella may start the repo and the PubSub. */
+/** Whether the project is part of an umbrella, where a sibling application may start the repo and the PubSub. */
 function isInUmbrella({ configFolder }: ProjectFacts): boolean {
   return configFolder?.startsWith('../') === true;
 }

@@ -4,7 +4,7 @@ import type { KindId, OptionId } from '../decide/ids';
 
 /**
  * - `note`: the work that the generated code leaves to the user.
- * - `instead`, `steps`: shown in place of starter code, which is generated only if the user picks the option explicitly.
+ * - `instead`, `steps`: shown in place of starter code, which is generated only if the user picks this option over the recommendation.
  * - `none`: why code is never generated, and which alternative to use.
  */
 export type RecipeLimitation =

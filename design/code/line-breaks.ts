@@ -7,7 +7,7 @@ import { closingOffset, lineLength, maskLiterals, slice, splitTopLevel } from '.
 /** Binary operators, from the lowest precedence to the highest. */
 const operators = [' <- ', ' = ', ' || ', ' == ', ' |> ', ' ++ '];
 const keywordKey = /^\w+[?!]?: /;
-/** Lists, maps and functions open on the line of the code before them. */
+/** Matches the start of a list, map or `fn`, which the formatter keeps on the same line as the preceding code. */
 const hangingOpener = /^(?:\[(?!\])|%[\w.]*\{|fn\b.*?->)/;
 
 const newline = (indent: number): string => `\n${' '.repeat(indent)}`;
@@ -40,7 +40,7 @@ export function withLineBreaks(text: string, original = ''): string {
   return result.join('\n');
 }
 
-/** If one clause of a block needs a second line, all of them get one. */
+/** If one of several consecutive `->` clauses is too long, moves the body of each to a new line. */
 function wrapClauses(text: string, isTooLong: (line: string) => boolean): string {
   return text.replace(/(?:^ *#.*\n|^.* -> .*\n)+/gm, (block) => {
     const arrowIn = (line: string) => outlineOf(line).indexOf(' -> ');

@@ -6,7 +6,7 @@ import type { Code } from './types';
 export interface DependenciesEdit {
   /** Adds the packages that are missing; absent when none is. */
   readonly edit?: TextEdit;
-  /** The requested packages that mix.exs already lists, in any version. */
+  /** The requested packages that mix.exs already lists, whatever their version. */
   readonly present: readonly string[];
 }
 
@@ -75,7 +75,7 @@ export function withCallbackModule(text: string, module: string): string | undef
   return withApplicationKey(text, `mod: {${module}, []}`);
 }
 
-/** Adds an OTP application to `extra_applications`. Returns undefined if that is not a list literal. */
+/** Adds an OTP application to `extra_applications`, creating the key if needed. Returns undefined if the list to edit is not a literal. */
 export function withExtraApplication(text: string, name: string): string | undefined {
   const code = maskLiterals(text);
   if (new RegExp(`applications:\\s*\\[[^\\]]*(?::${name}\\b|\\b${name}:)`).test(code)) return text;

@@ -13,7 +13,7 @@ const parentPackageOf: Readonly<Record<string, string>> = { phoenix_pubsub: 'pho
 /** Packages that a whole application builds on. Upgrading one is a major task, so the user gets a note instead of an edit. */
 const manualUpgradePackages = ['phoenix', 'phoenix_pubsub', 'ecto', 'ecto_sql', 'postgrex', 'jason'];
 
-/** Adds the missing packages to mix.exs and raises requirements that are too low. Returns the missing ones. */
+/** Adds the missing packages to mix.exs, and returns them. For a package that is too old, raises its requirement or leaves a note. */
 export function addPackages(
   draft: Draft,
   needs: readonly string[],
@@ -53,7 +53,7 @@ function checkVersion(draft: Draft, { name, requirement }: Code['dependencies'][
   );
 }
 
-/** Whether every version that a requirement allows is older than this one. */
+/** Whether every version that `requirement` allows is older than `version`. */
 function allowsOnlyOlderThan(requirement: string, version: string): boolean {
   return requirement.split(/\bor\b/).every((alternative) =>
     [...alternative.matchAll(/(~>|[<>=!]=|[<>])?\s*(\d+(?:\.\d+)*)\S*/g)].some(([, operator = '==', bound = '']) => {

@@ -19,7 +19,7 @@ const databases: readonly (readonly [Database, driver: string, adapter: string])
   ['SQL Server', 'tds', 'Tds'],
 ];
 
-/** Tolerates missing files. Migrations are recorded with empty text, unless they mention a library that owns tables. */
+/** Reads a Mix project, tolerating missing files. Migrations are recorded with empty text, unless they mention Oban or FunWithFlags. */
 export async function projectFacts(reading: MixProjectReader): Promise<ProjectFacts> {
   const { read, peek = read, list, now } = reading;
   const files = new Map<string, string>();

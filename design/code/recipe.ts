@@ -11,7 +11,10 @@ import type { ProjectFacts } from './types';
  */
 export type RecipeFile = readonly [path: string, template: string, what: string];
 
-/** The repo and PubSub are set up automatically if any template mentions `MyApp.Repo` or `MyApp.PubSub`. */
+/**
+ * The files and setup that implement an option. The repo and PubSub are set up automatically if a template mentions `MyApp.Repo` or
+ * `MyApp.PubSub`.
+ */
 export interface Recipe {
   /** The recipe's files. The first is the one shown to the user. */
   readonly pieces: readonly RecipeFile[];
@@ -23,7 +26,7 @@ export interface Recipe {
   readonly requirements?: Readonly<Record<string, string>>;
   /** Applications of OTP, for `extra_applications`. */
   readonly applications?: readonly string[];
-  /** Supported databases. Defaults to PostgreSQL only if the recipe needs postgrex, otherwise to any. */
+  /** Supported databases. The default is PostgreSQL alone for a recipe that needs postgrex, and any database for the others. */
   readonly databases?: readonly Database[];
   /** Maps the cluster size to the number of nodes in the generated config and test. Defaults to the voters of one Raft group. */
   readonly members?: (nodes: number) => number;

@@ -1,6 +1,6 @@
 /**
- * Decides which snippets complete the text before the cursor. Enter accepts a completion, so ordinary Elixir must get none.
- * The hyphen of a prefix shows the intent: no Elixir name has one, and the formatter puts spaces around a minus.
+ * Decides which snippets complete the text before the cursor. Enter accepts a completion, so ordinary Elixir must not trigger one. A
+ * hyphen, as in `oban-`, signals that a snippet is wanted: no Elixir name has one, and the formatter puts spaces around a minus.
  */
 import { createMatcher } from '../../core/text/globs';
 import { isListItem, type Snippet } from './snippets';
@@ -16,7 +16,10 @@ export interface Completion {
   readonly snippets: readonly Snippet[];
 }
 
-/** `before` is the document up to the cursor. An untitled file has no `path`, and may become any kind of file. */
+/**
+ * Returns the snippets to offer at the cursor. `before` is the document up to the cursor. An untitled file has no `path`, so no file filter
+ * applies.
+ */
 export function completionAt(snippets: readonly Snippet[], before: string, path: string | undefined): Completion | undefined {
   const line = before.slice(before.lastIndexOf('\n') + 1);
   const [, punctuation, typed] = /(?:^|([[,]))\s*([a-z][a-z0-9-]*)$/.exec(line) ?? [];
@@ -24,7 +27,7 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   const matching = snippets.filter((one) => one.prefix.startsWith(typed) && (!punctuation || isListItem(one)) && belongsIn(one, path));
   if (matching.length === 0) return undefined;
   const code = maskLiterals(before);
-  // Comments and strings are masked.
+  // Offer nothing inside a comment or string, where masking has replaced the typed text.
   if (!code.endsWith(typed)) return undefined;
   const scope = scopeAtEndOf(code.slice(0, -typed.length));
   if (scope.hasVariable(firstWord(typed))) return undefined;
@@ -38,7 +41,10 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   return { typed, snippets: withoutHyphen.filter(({ prefix }) => firstWord(prefix) === typed) };
 }
 
-/** An exact match comes first. Then come modules at the top of a file, and functions inside a module. */
+/**
+ * Sort key, lowest first: an exact match, then snippets that suit the scope (`defmodule` at file level, the others elsewhere), then the
+ * rest.
+ */
 function rankOf({ prefix, body }: Snippet, typed: string, { kind }: Scope): number {
   if (prefix === typed) return 0;
   return body[0]?.startsWith('defmodule') === (kind === 'file') ? 1 : 2;
@@ -60,7 +66,10 @@ interface Scope {
   hasVariable(name: string): boolean;
 }
 
-/** `code` is masked, and ends at the cursor. Half-typed code has no reliable syntax tree, so this counts blocks and brackets. */
+/**
+ * Returns the scope at the cursor, where the masked `code` ends. Half-typed code has no reliable syntax tree, so this counts blocks and
+ * brackets.
+ */
 function scopeAtEndOf(code: string): Scope {
   const open: number[] = [];
   for (const { index, 0: token } of code.matchAll(/[()[\]{}]|(?<![\w.:@])(?:do|fn|end)(?![\w?!:])/g)) {

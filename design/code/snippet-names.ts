@@ -35,7 +35,7 @@ const modulePartsPattern = String.raw`^(?:.*?[\/\\])??(?:lib|test[\/\\]support|t
 /** A snippet variable: `MyApp.Inventory.Machine`, from the path of the file that the snippet is inserted into. */
 export const moduleFromPath = `\${RELATIVE_FILEPATH/${modulePartsPattern}/\${1:/capitalize}\${2:+.}/g}`;
 
-/** The value of `moduleFromPath` for a path. */
+/** Returns the value that the editor gives `moduleNameVariable` for a path. */
 export function moduleInPath(path: string): string {
   return path.replace(new RegExp(modulePartsPattern, 'g'), (_part, word = '', slash) => capitalize(word) + (slash ? '.' : ''));
 }

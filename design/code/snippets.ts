@@ -66,7 +66,10 @@ export function refersToModule({ body }: Snippet): boolean {
   return referenceIn(withSampleNames(body.join('\n'))) !== undefined;
 }
 
-/** Returns the placeholder module that a snippet configures or uses as its state machine, and a pattern that finds the real one. */
+/**
+ * Returns the placeholder module that a snippet configures or uses as its state machine, and a pattern that finds the real module in
+ * source.
+ */
 function referenceIn(body: string): { readonly sample: string; readonly evidence: RegExp } | undefined {
   if (body.includes(':MyApp.Machine}')) return { sample: 'MyApp.Machine', evidence: /@behaviour :ra_machine\b/ };
   const [, sample, key] = /^\s*config :\S+, \$\{\d+:(MyApp\.(?!Repo)[\w.]+)\}, (\w+):/m.exec(body) ?? [];

@@ -1,11 +1,11 @@
-/** The supervision tree of a project: what it starts, and how children are added to it. */
+/** Reads which children a project's supervision tree starts, and adds children to it. */
 import { applyEdits, indentationAt, type Range } from '../../core/text/positions';
 import { asList, type List, maskLiterals, slice, splitTopLevel, statementFrom, withItems, withoutAliases } from './source';
 
 /** Libraries that an application starts once, under whatever name and options. */
 const singletonLibraries = ['Oban', 'Cluster.Supervisor'];
 
-/** Identifies a child spec by its `name:` or config key, or else by its module. */
+/** Identifies a child spec by its `name:` or config key, or else by its module. `singletonLibraries` are always identified by module. */
 function identityOf(child: string): string {
   const module = /[A-Z][\w.]*/.exec(child)?.[0] ?? child;
   return singletonLibraries.includes(module) ? module : (/(?:\bname:|_env!?\(:\w+,) ([A-Z][\w.]*)/.exec(child)?.[1] ?? module);
@@ -26,8 +26,8 @@ export function pubsubIn(text: string): string | undefined {
 }
 
 /**
- * Adds children to an application module's source, after those in `after` and before the web server. Returns undefined if the list of
- * children is not found.
+ * Adds children to an application module's source: after the children in `after` if it has any, otherwise before the web server or at the
+ * end. Returns undefined if the list of children is not found.
  */
 export function withChildren(text: string, children: readonly string[], after: readonly string[]): string | undefined {
   const code = maskLiterals(text);

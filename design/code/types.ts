@@ -68,7 +68,7 @@ export interface ProjectFacts {
   readonly dependencies: readonly string[];
   /** The version of every package in mix.lock, including transitive ones. An empty string for a Git dependency without a version. */
   readonly locked?: Readonly<Record<string, string>>;
-  /** `config`, unless this is an application of an umbrella. */
+  /** The folder of `config_path` in mix.exs, which an umbrella's applications set. Defaults to `config`. */
   readonly configFolder?: string;
   readonly migrationsFolder?: string;
   /** Paths of the application module and, after it, of the supervisors that it starts. */
@@ -77,7 +77,7 @@ export interface ProjectFacts {
   readonly defined?: DefinedNames;
   /** When the project was read, in milliseconds since 1970: new migrations are dated by it. */
   readonly now?: number;
-  /** Files that exist and that the code may want to extend, by path: `config/*.exs`, `lib/my_app/application.ex`. */
+  /** The text of existing files that generation inspects or extends, by path. Most migrations are listed with empty text. */
   readonly files: ReadonlyMap<string, string>;
 }
 

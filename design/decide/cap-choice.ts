@@ -3,7 +3,7 @@ import type { Kind, Option } from './option';
 import type { Answers } from './questions';
 import type { CapAnswer, CapChoice } from './types';
 
-/** A kind has no choice if its nodes never make conflicting writes, or only hold copies of a source. */
+/** Whether the CAP choice applies to a kind. It does not if the nodes never make conflicting writes, or only hold copies of a source. */
 export function hasCapChoice({ requires: [need], onlyCopies }: Kind): boolean {
   return need !== 'None' && !onlyCopies;
 }
@@ -13,7 +13,7 @@ export function capAnswerOf({ cutOff, decides }: Option): CapAnswer {
   return cutOff ?? (decides === 'outside' || decides === 'majority' ? 'refuse' : 'continue');
 }
 
-/** Explains why an option contradicts the given answer, if it does. */
+/** Explains why an option contradicts the `partition` answer. Returns undefined if it does not. */
 export function capConflict(option: Option, { partition, nodes }: Answers): string | undefined {
   if (partition === undefined || partition === capAnswerOf(option)) return undefined;
   if (nodes === 1 && !option.on) return undefined;

@@ -40,7 +40,7 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   const [first, ...others] = rank(kind, assumed);
   const chosen = (isGoodFit(first) ? others : [first, ...others]).find(({ option }) => option === known.option);
 
-  // If in-memory replicas win or could win, the durability questions are candidates for every kind.
+  // For any kind, consider asking `survives` if in-memory replicas rank first, and `rolling` if it has an assumed value.
   const isInMemory = optionFor(kind, first.option, assumed).keeps === 'copies';
   const open = new Set([
     ...Object.keys({ ...kind.normal, ...commonDefaults }),
@@ -100,14 +100,14 @@ function capChoiceOf(kind: Kind, answers: Answers, selected: OptionId): CapChoic
   return { answer, given: answers.partition !== undefined, otherwise: `With \`partition: ${partition}\`, ${result}.` };
 }
 
-/** The best option, without the search for the next question, which costs thirty times as much. */
+/** Returns the best option. Skips the search for the next question, which makes `decide` about thirty times as expensive. */
 export function recommendedFor(use: UseCase, first = rank(kinds[use.kind], use.answers)[0]): Recommendation {
   return { ...recommendation(first, use), ...(!isGoodFit(first) && { sentence: 'Nothing fits well here.', why: first.why }) };
 }
 
 /**
- * Prepends a warning if the table would reach a billion rows. Applies only to kinds with a default retention (`days`), which are those that
- * add a row per change.
+ * Prepends a warning if a Postgres table would reach a billion rows, and the user gave the write rate or the retention. Applies only to
+ * kinds with a default retention (`days`), which are those that add a row per change.
  */
 function withTableGrowthWarning(one: Recommendation, { kind, answers }: UseCase, given: Answers): Recommendation {
   const { writesPerSecond = 0, days = 0 } = answers;
@@ -129,7 +129,7 @@ export function withAssumedAnswers(kind: Kind, given: Answers): Answers {
   const assumed = { ...commonDefaults, ...normal, ...implied?.({ ...normal, ...answers }), ...answers };
   // Continuing on both sides of a partition implies accepting duplicates, unless `twice` was answered explicitly.
   if (answers.partition === 'continue' && assumed.twice === 'damage') assumed.twice = answers.twice ?? 'merges';
-  // In-memory replicas survive only a rolling deploy, so do not assume one.
+  // In-memory replicas lose their data unless deploys are rolling, so cautiously default `rolling` to false.
   if (assumed.survives && Object.keys(kind.fits).some((id) => options[id as OptionId].keeps === 'copies')) assumed.rolling ??= false;
   return assumed;
 }
@@ -185,7 +185,10 @@ export function isGoodFit({ score }: Pick<ConsideredOption, 'score'>): boolean {
   return score >= minFitScore;
 }
 
-/** The option to compare the selected one with: the recommended one after a pick, or else the runner-up. Never one that does not fit. */
+/**
+ * Returns the option to compare with the selected one: the recommendation if the user picked an option, otherwise the runner-up. Returns
+ * undefined if that is a poor fit.
+ */
 export function rivalIn({ chosen, recommended, others }: Decision): ConsideredOption | undefined {
   const rival = chosen ? recommended : others[0];
   return rival && isGoodFit(rival) ? rival : undefined;

@@ -7,12 +7,15 @@ import type { NamedUseCase } from './assessment';
 import { missingInfrastructureFor, type Option } from './option';
 import type { Answers } from './questions';
 
-/** Only a process that the next call can replace may stop when it is idle. The plan and the generated code both follow this. */
+/** Whether the processes stop when idle: only those that the next call can restart do. Both the plan and the generated code use this. */
 export function stopsWhenIdle(kind: string | undefined, lives: Answers['lives'] = 'on-demand'): boolean {
   return kind === 'entity' && lives === 'on-demand';
 }
 
-/** The use case may be partial: an option's `sentence` passes no kind, and only its assessment passes `module` and `repo`. */
+/**
+ * Returns the template variables for a use case, which may be partial: an option's `sentence` passes no kind, and only its assessment
+ * passes `module` and `repo`.
+ */
 export function factsOf(
   option: Pick<Option, 'on' | 'mostVoters'>,
   { kind, it = '', module = '', repo = '', answers = {} }: Partial<NamedUseCase>,

@@ -44,7 +44,7 @@ export function searchKinds(query: string): readonly KindChoice[] {
 
 const stopWordPattern = /^(?:.|an|and|at|by|each|for|from|in|is|it|my|of|on|or|our|that|the|to|we|with)$/;
 
-/** Sums each term's best match across the fields. A prefix match scores below any whole-word match outside the description. */
+/** Sums each term's best match across the weighted fields. A prefix match scores below any whole-word match, except one in `detail`. */
 function relevance({ id, text, detail, keywords = [] }: KindChoice, terms: readonly string[]): number {
   const [signs, subjects] = kindWords[id as KindId];
   const fields: readonly (readonly [weight: number, words: readonly string[]])[] = [

@@ -71,7 +71,7 @@ export function kindFrom(page: Document, kind: Omit<Kind, 'text'>): Kind {
   return { text: page.title, ...kind, fits };
 }
 
-/** Reads the outline fields: all of them from the top level of the page, or only the overridden ones from a section. */
+/** Reads the outline fields: all of them from the top level of the page, or only those that a subsection overrides. */
 function outlineOf(page: Document, logic: Partial<OptionLogic>, section: Section): Partial<Outline> {
   type Label = (typeof outlineLabels)[number];
   const proseFor = (use: Partial<NamedUseCase>) => new Prose<Label>(page, shared, factsOf(logic, use), section);
@@ -115,7 +115,7 @@ function guaranteeOf(page: Document, prose: Prose<(typeof guaranteeLabels)[numbe
       sides: { majority: access(/^majority reads (\w+), writes (\w+);/), minority: access(/; minority reads (\w+), writes (\w+)$/) },
     }),
   };
-  // Keep the keys in the Markdown's order, which shows in JSON output.
+  // Put `service` and `sides` before the texts if `Service` precedes `Scope` in the Markdown. The key order shows in JSON output.
   const isFirst = (page.fields.Service?.[0] ?? Infinity) < (page.fields.Scope?.[0] ?? 0);
   return { cap, consistency, ...(isFirst && optional), ...texts, ...optional };
 }

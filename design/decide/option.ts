@@ -27,7 +27,10 @@ export interface Option {
   readonly decides: 'outside' | 'majority' | 'each-side' | 'each-node' | 'nobody';
   /** The behaviour of a node that is cut off, where it does not follow from `decides`. */
   readonly cutOff?: CapAnswer;
-  /** The maximum number of voters. Below it every node votes, even if their number is even. Defaults to `recommendedVoters`. */
+  /**
+   * The maximum number of voters. In a smaller cluster every node votes, even an even number of them. If unset, `recommendedVoters`
+   * applies.
+   */
   readonly mostVoters?: number;
   /**
    * Set if the nodes must be connected: `trusted` needs distributed Erlang, which trusts every peer; `any` also works on an open network.
@@ -116,7 +119,7 @@ export interface Kind {
   readonly notRedis?: string;
   /** Set if no request waits for the work, so cross-region latency to a service or quorum is not penalized. */
   readonly background?: true;
-  /** The kind holds copies of a source, and that source makes the CAP choice. */
+  /** Set if the kind only holds copies of a source, which makes the CAP choice instead. */
   readonly onlyCopies?: true;
   /** A question that is asked even where it changes only the steps. */
   readonly asks?: QuestionId;

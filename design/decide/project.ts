@@ -24,7 +24,8 @@ export function situationOf(project: Project): Situation {
     project.database === undefined ? listed : [...servicesByDatabase[project.database], ...listed.filter((one) => one !== 'postgres')];
   return {
     ...(project.app !== undefined && { app: project.app }),
-    // An application without a driver has no database. An umbrella's root has no `app`, and its drivers are elsewhere.
+    // Assume that an application without a known driver runs no service. Infer nothing at an umbrella root (no `app`), whose drivers are
+    // elsewhere.
     ...(runs.length > 0 ? { runs } : project.app !== undefined && { runs: ['none'] }),
     ...(project.nodes !== undefined && { nodes: project.nodes }),
     ...(packages.some(({ discovery }) => discovery) && { network: 'private' }),
@@ -35,7 +36,10 @@ export function situationOf(project: Project): Situation {
 /** The evidence in the project for each answer that was inferred from it. */
 export type AnswerSources = Readonly<Partial<Record<QuestionId, string>>>;
 
-/** Saved answers do not record their origin, so an answer counts as inferred while it equals the project's. */
+/**
+ * Returns the evidence for the inferred `runs`, `network` and `disks` answers. Saved answers do not record their origin, so an answer
+ * counts as inferred if it equals the one inferred now.
+ */
 export function sourcesOf(situation: Situation, project: Project): AnswerSources {
   const inferred = situationOf(project);
   const discovery = [...project.dependencies].find((name) => packageOf(name)?.discovery);

@@ -37,7 +37,7 @@ type Objection = readonly [points: number, why: string];
 /** The lowest score that counts as a good fit. If no option reaches it, the decision reports that nothing fits. */
 export const minFitScore = 5;
 
-/** At or below this base score, the kind's reason argues against the option. */
+/** At or below this base score, the kind's reason already argues against the option, so it is shown along with the worst drawback. */
 const maxPoorFitScore = 6;
 
 /** Returns the option with the kind's overrides, and those for missing infrastructure, applied. */
@@ -75,7 +75,7 @@ function regionPenaltyOf({ background }: Kind, option: Option, { regions, reads 
   return [3, `A call from another region waits for ${serviceNamesOf(option)}: 50 to 200 ms.`];
 }
 
-/** If the winner also has cross-region latency, explains each loser by its next drawback instead. */
+/** If the winner also has cross-region latency, a loser whose worst drawback is that latency is explained by its next drawback instead. */
 function withoutSharedLatency([first, ...others]: Ranking, candidates: readonly Candidate[]): Ranking {
   const latencyOf = (one: RankedOption) => candidates.find(({ id, option }) => id === one.option && isCentral(option))?.distance?.[1];
   const explained = (one: RankedOption) =>
@@ -107,7 +107,7 @@ function bestOnExistingService(candidates: readonly Candidate[], answers: Answer
     .sort((one, other) => other.score - one.score)[0];
 }
 
-/** Returns the best option without a service or quorum, provided that the data may be lost and may be stale. */
+/** Returns the best option that needs no service or quorum and has no drawbacks, provided that the data may be lost and may be stale. */
 function inMemoryOption(candidates: readonly Candidate[], answers: Answers): RankedOption | undefined {
   if (answers.survives !== false || (answers.late ?? 'now') === 'now') return undefined;
   return candidates
@@ -127,7 +127,7 @@ function demoteBelow(running: RankedOption, one: RankedOption): RankedOption {
   return { ...one, score: Math.max(minFitScore, running.score - 1), why, drawbacks: [why, ...one.drawbacks] };
 }
 
-/** `lighter` names an option that makes this one unnecessary. */
+/** Scores one option. `lighter` is the name of a simpler option that would suffice, for which this one loses points. */
 function scoreCandidate({ id, option, fit, reason, distance }: Candidate, answers: Answers, lighter?: string): RankedOption {
   const { name } = option;
   const ruledOut = ruleOut(option, answers);
@@ -146,7 +146,10 @@ function scoreCandidate({ id, option, fit, reason, distance }: Candidate, answer
   return { option: id, name, score: Math.max(0, unmet.length > 0 ? Math.min(score, minFitScore - 1) : score), why, reason, drawbacks };
 }
 
-/** Returns the name of the best option without a service or quorum, provided that duplicates are harmless and data may be lost. */
+/**
+ * Returns the name of the best-fitting option without a service, quorum or in-memory replicas, provided that duplicates are harmless and
+ * data may be lost.
+ */
 function lighterOption(candidates: readonly Candidate[], answers: Answers): string | undefined {
   if (answers.twice !== 'harmless' || answers.survives !== false) return undefined;
   const light = candidates
@@ -161,7 +164,7 @@ function needsServiceOrQuorum({ on, decides, keeps }: Option, { runs = [] }: Ans
   return on !== undefined || decides === 'majority' || decides === 'outside';
 }
 
-/** Why an option cannot be used at all. */
+/** Returns why an option cannot be used at all, or undefined if it can. */
 function ruleOut(option: Option, answers: Answers): string | undefined {
   if (option.connected && answers.network === 'none') return 'It needs connections between the nodes, and yours cannot connect.';
   if (option.connected === 'trusted' && answers.network === 'open') {

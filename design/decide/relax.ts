@@ -31,7 +31,10 @@ const weakerAnswers: Readonly<Partial<Record<QuestionId, readonly AnswerValue[]>
   gigabytes: [100, 1],
 };
 
-/** Single changes to at most three answers, or else one set of changes. `bestWith` ranks the options with some answers replaced. */
+/**
+ * Returns single-answer changes that each make an option fit, for up to three questions. If there are none, tries one combined change.
+ * `bestWith` returns the best option with the given answers replaced.
+ */
 export function relaxations(answers: Answers, bestWith: (changed: Answers) => RankedOption): readonly Relaxation[] {
   const byQuestion = (Object.keys(weakerAnswers) as QuestionId[]).map((id) => changesOf(id, answers));
   const best = (changes: readonly Change[]) => bestWith(answersOf(Object.fromEntries(changes)));
@@ -41,7 +44,7 @@ export function relaxations(answers: Answers, bestWith: (changed: Answers) => Ra
     const condition = changes.map(([id, value]) => (id === 'runs' ? addedServiceClause(value) : clauseOf(id, value))).join(', and ');
     return { answers: Object.fromEntries(changes), condition, option, name, score, why: reason };
   };
-  // The answers to `twice` are alternatives, not degrees: a team may be able to give either.
+  // Keep the smallest change that helps per question. For `twice` keep all, since its answers are alternatives rather than degrees.
   const singles = byQuestion
     .map((changes) => changes.filter((change) => helps([change])).filter(([id], index) => index === 0 || id === 'twice'))
     .filter((changes) => changes.length > 0);
@@ -50,7 +53,7 @@ export function relaxations(answers: Answers, bestWith: (changed: Answers) => Ra
       .slice(0, 3)
       .flat()
       .map((change) => relaxation([change]));
-  // Concede everything, then take back whatever is not needed.
+  // Relax every answer as far as possible, then undo each change that is not needed for a fit.
   const allWith = (service: number) =>
     byQuestion.flatMap((changes) => (changes[0]?.[0] === 'runs' ? changes.slice(service, service + 1) : changes.slice(-1)));
   let needed = weakerAnswers.runs?.map((_, service) => allWith(service)).find(helps) ?? allWith(0);

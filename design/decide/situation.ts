@@ -18,13 +18,16 @@ export const unknown = 'unknown';
 /** Every question, starting with the kind. */
 export const allQuestions: readonly Question[] = [kindQuestion, ...(Object.keys(questions) as QuestionId[]).map(questionOf)];
 
-/** The text of an unquoted number in a file, by its path: the parsed value has lost the zeros of `1.200`. */
+/** Returns the source text of the unquoted number at a key path. The parsed value is not enough, since `1.200` loses its zeros. */
 export type NumberSource = (path: string) => string | undefined;
 
 /** Reads the value of one key. */
 export type FieldParser = (value: unknown, source?: string) => ParseResult | undefined;
 
-/** Reads a mapping whose keys may be in any letter case. `at` is its path with a final dot, or empty. Blank values are left out. */
+/**
+ * Parses a mapping with `fields`, matching keys in any letter case. `at` is the mapping's path with a final dot, or empty. Null values, and
+ * those for which the parser returns undefined, are left out.
+ */
 export function readFields(
   input: object,
   fields: Readonly<Record<string, FieldParser>>,
@@ -51,9 +54,9 @@ export function readFields(
   return { values, errors };
 }
 
-/** The field that holds the answer to a question. */
+/** Returns the parser for the answer to a question. */
 export function fieldOf(question: Question): FieldParser {
-  // Three decimals are plausible for a size or a time, unless the last is a zero.
+  // Accept `1.234` as a decimal for a size or a time. With a trailing zero (`1.200`) or another unit, the dot may be a thousands separator.
   const isMeasure = question.range?.unit === 'GB' || question.range?.unit === 'ms';
   return (value, source) => {
     if (isBlank(value)) return undefined;

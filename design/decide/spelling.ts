@@ -1,6 +1,6 @@
 /** Answers as people write them: any letter case, `yes` and `no`, product names, numbers with separators. */
 
-/** Text without letter case, spaces, hyphens and underscores, for comparing. */
+/** Lowercases the text and removes spaces, hyphens and underscores, for comparison. */
 export function normalizeWord(text: string): string {
   return text
     .normalize('NFKC')
@@ -38,12 +38,14 @@ export function booleanIn(value: unknown): boolean | undefined {
   return /^(?:false|no|n|off)$/.test(normalizeWord(value)) ? false : undefined;
 }
 
-/** `1.200` is 1200 in German and 1.2 in English. */
+/** Whether the value is a string such as `1.200`, which means 1200 in German and 1.2 in English. */
 export function isAmbiguousNumber(value: unknown): value is string {
   return typeof value === 'string' && /^[1-9]\d{0,2}\.\d{3}$/.test(value.trim());
 }
 
-/** Commas and spaces count only between groups of three digits: `1,5` is not 15. */
+/**
+ * Parses a number. Commas, apostrophes and spaces are accepted only as thousands separators, so `1,5` is rejected rather than read as 15.
+ */
 export function numberIn(value: unknown): number | undefined {
   if (typeof value !== 'string') return typeof value === 'number' ? value : undefined;
   const text = value.trim();

@@ -48,13 +48,18 @@ export interface Decision {
   readonly recommended?: Recommendation;
   /** Set if no option reaches `minFitScore`. */
   readonly nothingFits?: { readonly relax: readonly Relaxation[] };
-  /** The option picked by `situation.option`, if it is not the recommended one. Also listed in `others`. */
+  /**
+   * The option picked by `situation.option`, unless it is the recommendation and fits well. Also present in `others` or as `recommended`.
+   */
   readonly chosen?: Recommendation;
   /** All other options that were considered, best first; those that are ruled out last, with the reason. */
   readonly others: readonly ConsideredOption[];
   /** The defaults used for unanswered questions whose answer could change the recommendation. */
   readonly assumed: readonly { readonly question: string; readonly text: string; readonly otherwise: string }[];
-  /** The question whose answer can still change the recommendation most; absent when none can. */
+  /**
+   * The unanswered question with the most effect on the result. Absent if none would change the result for enough users
+   * (`minAffectedShare`).
+   */
   readonly next?: Question;
   /** Absent if the kind has no choice between refusing and continuing in a partition. */
   readonly capChoice?: CapChoice;
@@ -91,7 +96,7 @@ export interface ConsideredOption {
 }
 
 export interface Recommendation extends ConsideredOption {
-  /** The decision in one sentence: `Keep the stock in Postgres, and let a constraint refuse the last seat twice.` */
+  /** The decision in one sentence. */
   readonly sentence: string;
   /** The behaviour on each side of a partition, and after it heals. */
   readonly partition: { readonly majority: string; readonly minority: string; readonly heal: string };

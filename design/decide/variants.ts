@@ -102,7 +102,7 @@ export const storeLease: Partial<Option> = {
   watch: ['Set no TTL on the table: a deleted item restarts its token at 1.'],
 };
 
-/** Beyond these, one Raft group is a bottleneck: its leader orders every write, and each voter holds all of the state. */
+/** The load above which one Raft group is a bottleneck: its leader orders every write, and each voter holds all of the state. */
 export const singleRaftGroupLimits = { writesPerSecond: 10_000, gigabytes: 100 } as const;
 
 /** Penalizes Multi-Raft if a single Raft group can handle the load. */

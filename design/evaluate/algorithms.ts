@@ -1,4 +1,4 @@
-/** Raft, CRDTs, Paxos and Multi-Raft with leader leases: why each is or is not for a situation. */
+/** Explains whether Raft, CRDTs, Paxos and Multi-Raft with leader leases suit a situation. */
 import type { UseCase } from '../decide/assessment';
 import { isGoodFit } from '../decide/decide';
 import { amountOf } from '../decide/questions';
@@ -7,7 +7,7 @@ import { singleRaftGroupLimits } from '../decide/variants';
 import { requiredConsistencyOf } from './requirements';
 import type { AlgorithmVerdict } from './types';
 
-/** Empty where neither Raft nor a CRDT is a candidate. */
+/** Returns a verdict on each algorithm, or an empty list if neither Raft nor a CRDT is among the options. */
 export function algorithmsFor(use: UseCase, options: readonly ConsideredOption[]): readonly AlgorithmVerdict[] {
   const [raft, crdt, groups] = [['ra', 'raft-groups'], ['yjs', 'delta-crdt'], ['raft-groups']].map((ids) =>
     ids.map((id) => options.find(({ option }) => option === id)).find((one) => one !== undefined),

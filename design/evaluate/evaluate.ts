@@ -30,7 +30,7 @@ export interface EvaluationSubject {
   readonly assessment: Assessment;
 }
 
-/** Throws while the decision has no kind. */
+/** Collects the selected option, its use case and its assessment. Throws if the decision has no kind yet. */
 export function subjectOf(decision: Decision, code: Code): EvaluationSubject {
   const { situation, recommended } = decision;
   const [known, selected] = [useCaseOf(situation), selectedOptionOf(decision)];

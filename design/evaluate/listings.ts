@@ -22,7 +22,10 @@ export function generatedTests({ files }: Code): readonly { readonly command: st
 /** Functions that a supervisor calls, and not the application. */
 const lifecycleFunctionPattern = /^(?:start_link|child_spec|setup|init|terminate|handle_\w+)$/;
 
-/** Lists an example call of each public function in the main module, under the first paragraph of its `@doc`. */
+/**
+ * Lists an example call of each public function in the main module, except callbacks and `@doc false`, under the first paragraph of its
+ * `@doc`.
+ */
 export function operationsOf({ files: [main] }: Code): Listing | undefined {
   const module = main && /^defmodule (\S+) do$/m.exec(main.text)?.[1];
   if (!main || module === undefined) return undefined;
@@ -41,7 +44,7 @@ export function operationsOf({ files: [main] }: Code): Listing | undefined {
   return calls.size === 0 ? undefined : { path: main.path, text: [...calls.values()].join('\n\n') };
 }
 
-/** Drops everything before the last `defp`, whose attributes do not belong to the next public function. */
+/** Drops everything before the last `defp`, so that a private function's attributes are not attributed to the next public one. */
 function attributesAtEnd(text: string): string {
   return text.slice(Math.max(0, text.lastIndexOf('\n  defp ')));
 }

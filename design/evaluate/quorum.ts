@@ -11,7 +11,7 @@ export function quorumOf({ quorum }: Assessment): Quorum {
   return { text: `${needed} of ${voters} (${of}): \`div(${voters}, 2) + 1\`. ${note}`, voters, majority: needed, tolerated };
 }
 
-/** The most failures that leave a quorum, and the fewest that do not. */
+/** Describes two cases: the most voter failures that still leave a quorum (if any), and one failure more. */
 export function voterFailures({ voters, majority: needed, tolerated }: Quorum): Assessment['failures'] {
   if (voters === undefined || tolerated === undefined) return [];
   const failing = (count: number): string => `${count} of ${voters} ${voters === 1 ? 'voter' : 'voters'} ${count === 1 ? 'fails' : 'fail'}`;

@@ -36,7 +36,7 @@ export function requiredConsistencyOf({ kind, answers }: UseCase): readonly [Con
   if (usual === 'None' || usual === 'Causal') return [usual, rule];
   if (twice === 'damage') return ['Strong', usual === 'Strong' ? rule : 'Nothing may take effect twice.'];
   if (usual !== 'Strong') return [usual, rule];
-  // Kinds without a default for `twice`, such as inventory and money, cannot be merged and always need strong consistency.
+  // A kind that needs strong consistency and has no default for `twice`, such as inventory or money, keeps that need whatever the answers.
   if (kinds[kind].normal.twice === undefined) return [usual, rule];
   if (twice === 'merges' || offline) return ['Eventual', 'Both sides of a partition continue, and are reconciled afterwards.'];
   return ['Eventual', twice === 'refused' ? 'The resource behind it rejects a second writer.' : 'A duplicate does no harm.'];

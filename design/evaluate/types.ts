@@ -14,7 +14,7 @@ export interface Evaluation {
   readonly options: readonly ComparedOption[];
   /** The reasons for the option, and its drawbacks. */
   readonly rationale: readonly string[];
-  /** Raft, CRDTs, Paxos and Multi-Raft with leader leases; empty where no state is replicated. */
+  /** Verdicts on Raft, CRDTs, Paxos and Multi-Raft with leader leases. Empty if neither Raft nor a CRDT was considered. */
   readonly algorithms: readonly AlgorithmVerdict[];
   /** The four levels, the strongest first. */
   readonly consistency: readonly ConsistencyModel[];
@@ -37,7 +37,7 @@ export interface Evaluation {
 }
 
 export interface Listing {
-  /** The file that it belongs in. */
+  /** The file that the listing belongs to. */
   readonly path: string;
   readonly text: string;
 }
@@ -67,7 +67,7 @@ export interface ConsistencyModel {
 
 export interface Quorum {
   readonly text: string;
-  /** The three numbers are absent where the nodes do not vote. */
+  /** `voters`, `majority` and `tolerated` are absent if the option has no voters. */
   readonly voters?: number;
   readonly majority?: number;
   readonly tolerated?: number;

@@ -14,7 +14,7 @@ export interface Section {
   readonly heading: string;
   /** Without the heading, without markers, lines ended by `\n`. */
   readonly body: string;
-  /** A heading under which the section is put when it is new: `## Distributed Systems Gotchas`. It is made when it is absent. */
+  /** The heading under which a new section is inserted, such as `## Distributed Systems Gotchas`. The heading is added if it is missing. */
   readonly parent?: string;
 }
 
@@ -28,12 +28,13 @@ export interface UpsertResult {
   readonly notes: readonly string[];
 }
 
-/** The default file, and the one that is used instead where it exists. */
+/** The default path of the knowledge base, followed by an alternative that is used instead if that file exists. */
 export const knowledgeBases: readonly string[] = ['.claude/project-learnings.md', 'project-learnings.md'];
 
 /**
- * Writes a section into a Markdown text. An intact section of the same id is replaced in place; everything else stays as it is, to the byte.
- * A section that was changed by hand or whose markers are damaged is left alone: the new one is put at the end, and a note says so.
+ * Writes a section into a Markdown text. The last intact section with the same id is replaced in place; if there is none, the section is
+ * added under its parent heading or at the end. Sections that were edited by hand or have damaged markers are left alone and reported in
+ * `notes`.
  */
 export function upsert(text: string, section: Section): UpsertResult {
   const eol = lineEnding(text);

@@ -1,6 +1,6 @@
 /** How to inspect a running cluster and how to partition it in staging. Plans and investigations share these texts. */
 
-/** Opens Observer on a production node. `app` is the OTP application, which a release uses as its node name. */
+/** Returns instructions for opening Observer on a production node. `app` is the OTP application, which a release uses as its node name. */
 export function remoteObserver(app: string): string {
   return (
     'Start a hidden node with `iex --name observer@YOUR_HOST --hidden --cookie COOKIE` (`--sname` if the cluster uses short names): it does not appear in `Node.list()`, so it does not count towards a quorum. ' +
@@ -21,7 +21,10 @@ export const iptablesPartition: string =
 
 const defaultPorts: Readonly<Record<string, number>> = { postgres: 5432, postgresql: 5432, redis: 6379, etcd: 2379 };
 
-/** Cuts one node from a service such as `Postgres`. Nodes choose their own distribution ports, so links between them need iptables. */
+/**
+ * Returns instructions for cutting one node off from a service such as `Postgres`. Links between nodes need iptables instead, because nodes
+ * choose their own distribution ports.
+ */
 export function toxiproxyPartition(service: string): string {
   const proxy = service
     .toLowerCase()

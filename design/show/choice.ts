@@ -21,7 +21,7 @@ export interface SavedChoice {
   readonly state: string | undefined;
   /** The Decision line of the record that this one replaced. */
   readonly replaces: string | undefined;
-  /** The record's Markdown, without comments. */
+  /** The record's Markdown, without the `<!-- netsplit:… -->` lines. */
   readonly text: string;
 }
 
@@ -81,7 +81,9 @@ function optionsOf(situation: Situation): readonly OptionIdentity[] {
   });
 }
 
-/** Identifies a saved option by its sentence, or else by its name, since sentences get reworded more often than names. */
+/**
+ * Identifies a saved option by its sentence. Falls back to its current or former name, since sentences get reworded more often than names.
+ */
 function optionIn(sentence: string, name: string | undefined, offered: readonly OptionIdentity[]): OptionId | undefined {
   const worded = offered.filter((one) => lettersOf(sentence).startsWith(lettersOf(one.sentence)));
   if (worded.length === 1) return worded[0]?.id;

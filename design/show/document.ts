@@ -87,7 +87,7 @@ export function decisionSection(first: Report, ...others: readonly Report[]): Se
   };
 }
 
-/** The parts of one design share a section. */
+/** Returns the id of a decision's section in the knowledge base. All parts of a format 1 design get the same id. */
 export function sectionIdOf(situation: Situation): string {
   return `decision/${slug(situation.design ?? titleOf(situation))}`;
 }

@@ -1,4 +1,6 @@
-/** The parts of a saved decision as Markdown, each fact once. The page and JSON have the whole evaluation. */
+/**
+ * Renders the sections of a saved decision as Markdown. They are abridged; the design page and the JSON output have the whole evaluation.
+ */
 import { ignoreFilter } from '../../core/text/ignore-filter';
 import { bullets, codeSpan, fencedCodeLines, languageOf, links, numberedList, proseMarkdown } from '../../core/text/markdown';
 import { capChoiceText } from '../decide/cap-choice';
@@ -102,7 +104,7 @@ export function prosAndCons(evaluation: Evaluation, level: number): Lines {
   ];
 }
 
-/** The first text that does not restate `said`, as judged by the words that they share. */
+/** Returns the first text that shares fewer than three word stems with `said`, or else simply the first text. */
 function firstNonRedundant(said: string, texts: Lines): string | undefined {
   const stems = (text: string) => new Set(text.toLowerCase().match(/\b(?!the|and|for|with|that|node)[a-z]{3,5}/g));
   const known = stems(said);
@@ -138,7 +140,7 @@ export function coreSections({ selected, evaluation: { partitionHandling, plan }
   ];
 }
 
-/** How the design works, what it survives, and how to run it. */
+/** Renders the sections on how the design works, which failures it survives, and how to operate it. */
 export function operationsSections({ decision, code, evaluation }: Report, level: number): Lines {
   const subject = subjectOf(decision, code);
   const brief = evaluationSummaryOf(subject, code);

@@ -13,7 +13,10 @@ export interface ReopenedReport extends Report {
   readonly notice?: string | undefined;
 }
 
-/** `situation` has the saved answers, with any that the user has changed. An `option` in it takes the place of the saved one. */
+/**
+ * Builds the report of a saved decision. `situation` has the saved answers plus the user's changes; its `option` overrides the saved
+ * choice.
+ */
 export function reopen(situation: Situation, choice: SavedChoice | undefined, project: ProjectFacts): ReopenedReport {
   const today = decide(situation, situationOf(project));
   if (!choice) return reportOf(today, project);

@@ -28,7 +28,7 @@ export interface Report {
   readonly verbatim?: string;
 }
 
-/** Throws while the decision has no kind. */
+/** Generates the code and the evaluation for a decision. Throws if the decision has no kind yet. */
 export function reportOf(decided: Decision, project: ProjectFacts): Report {
   const [option, use] = [selectedOptionOf(decided), useCaseOf(decided.situation)];
   if (!option || !use) throw new Error('Choose what to design first.');

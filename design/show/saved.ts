@@ -51,12 +51,15 @@ export interface SavePlan {
   readonly replaced: readonly string[];
 }
 
-/** Saves one decision into the knowledge base `text`. The other parts of a design under the same id stay what they are. */
+/**
+ * Builds the section that saves one decision into the knowledge base `text`. Other parts of the same design are re-rendered with their
+ * saved choices.
+ */
 export function planSaveOne(report: Report, text: string, project: ProjectFacts): SavePlan {
   const { situation } = report.decision;
   const saved = savedFor(report, text);
   if (!saved?.design) return planSaveAll([report], text);
-  // A new decision that happens to have the name of the design joins it.
+  // A new decision with the same name as a saved multi-part design becomes a part of that design.
   const own = { ...report, decision: { ...report.decision, situation: { ...situation, design: saved.design.name } } };
   const at = indexIn(saved, situation);
   const reports = saved.situations.flatMap((part, index) => {

@@ -119,7 +119,7 @@ export const checkPaidOnce: Check = (trace) => {
   };
 };
 
-/** Checks that all replicas agree. With `latest`, also that no write was confirmed after the one that they hold. */
+/** Checks that all replicas agree. With `latest`, also that no confirmed write began after the surviving write was confirmed. */
 export function checkValue(key: string, latest: boolean): Check {
   return (trace) => {
     const nodes = finalReplicas(trace);
@@ -163,7 +163,7 @@ export const checkReads: Check = (trace) => {
 
 const noWriteMessage = 'No write was confirmed.';
 
-/** Whether the first was answered before the second was asked. */
+/** Whether `first` was answered before `second` was sent. */
 export function precedes(first: Operation, second: Operation): boolean {
   return first.id < second.id && first.answeredAt <= second.request.at;
 }
@@ -172,7 +172,10 @@ function writeOf({ operations }: Trace, value: string | undefined): Operation | 
   return operations.filter(({ request }) => request.do === 'put' && request.value === value).at(-1);
 }
 
-/** The confirmed writes that must have replaced this one. A write without an answer may take effect at any later time. */
+/**
+ * Returns the confirmed writes that began after `write` was answered, or all of them if `write` is undefined. Returns none for an
+ * unanswered write, which may take effect at any later time.
+ */
 function writesAfter(trace: Trace, write: Operation | undefined): readonly Operation[] {
   return confirmedOperations(trace, 'put').filter((other) => write === undefined || (!write.uncertain && precedes(write, other)));
 }

@@ -53,7 +53,7 @@ interface ConnectionEnd {
   lastArrival: number;
   /** Messages queued until the link heals. */
   waiting: { readonly connection: number; readonly deliver: () => void }[];
-  /** Incremented on every cut and heal, to invalidate a pending tick timeout. */
+  /** Incremented whenever `cut` changes, to invalidate a pending tick timeout. */
   silence: number;
   /** Packets in this direction are dropped. */
   blocked: boolean;
@@ -63,7 +63,7 @@ interface ConnectionEnd {
   stallsAt: number;
 }
 
-/** All nodes begin connected with each other. */
+/** Creates the connection layer, with all nodes initially connected. */
 export function distribution(wires: DistributionHost): Distribution {
   const { size, mesh, schedule, now, up } = wires;
   const { tick, reconnect, preventOverlapping } = wires.network;

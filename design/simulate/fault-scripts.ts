@@ -8,7 +8,7 @@ export interface RequestSlot {
   readonly node: NodeName;
 }
 
-/** `all` is `nodes` followed by the database, if there is one. */
+/** Builds the timed steps for a cluster. `all` is `nodes` followed by the database, if there is one. */
 export type FaultScript = (nodes: readonly NodeName[], all: readonly NodeName[]) => readonly (Fault | RequestSlot)[];
 
 /** Splits the network, sends requests to both sides, then heals it. */

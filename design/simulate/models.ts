@@ -64,7 +64,7 @@ const restartDescription = 'The side that cannot see the process starts another 
 /** Settings for models that place processes and store no data. */
 const processModelSettings = { asks: ['take'], eachSide: true } as const;
 
-/** The models of design options, by option id. Each supports the kinds that consider the option, best fit first. */
+/** The models of design options, by option id. Each supports the simulated kinds that list the option, filtered by `asks` and `without`. */
 const optionModels: readonly (readonly [OptionId, SimulationModel])[] = [
   modelForOption('ra', raft, { about: majorityDescription }),
   modelForOption('khepri', raft, { about: majorityDescription }),

@@ -28,12 +28,12 @@ export interface Host<Message> {
   random(low: number, high: number): number;
   /** Returns the connected peers, like `Node.list/0`. */
   connected(): readonly number[];
-  /** Confirms a request. `value` is the result of a read, or the new holder after a `take`. */
+  /** Confirms a request. `value` is the result of a read, the value that a remove deleted, or the new holder after a `take`. */
   accept(request: PendingRequest, value?: string): void;
   /** Rejects a request, for example because the key is already taken. */
   decline(request: PendingRequest, reason: string): void;
   fail(request: PendingRequest, reason: string): void;
-  /** Hands a request to another node, which answers through this one. */
+  /** Hands a request to another node. The response goes to the node that the client originally asked. */
   forward(request: PendingRequest, to: number): void;
   /** `hold` and `release` record that this node starts or stops holding an exclusive key. */
   hold(key: string): void;

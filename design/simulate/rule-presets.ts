@@ -1,4 +1,4 @@
-/** Maps a rule id to the scenario that demonstrates its bug. Rules whose bug a partition would not reveal have none. */
+/** Maps a rule id to the simulation model that demonstrates its bug. Only some rules have one. */
 
 export const presets: Readonly<Record<string, string>> = {
   'clock-wall-conflict-winner': 'wall-clock-timestamps',

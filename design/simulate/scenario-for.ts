@@ -17,7 +17,7 @@ export function scenarioFor(option: string, kind: string): Scenario | undefined 
   return modelById(option)?.kinds.includes(kind) ? buildScenario(option, kind) : undefined;
 }
 
-/** The selected option, or where the simulator has no model of it, the best one that it has. */
+/** Returns the selected option if the simulator has a model for it, or else the best-ranked option that has one. */
 export function simulatedOptionOf({ situation: { kind = '' }, chosen, recommended, others }: Decision): ConsideredOption | undefined {
   return [chosen, recommended, ...others].find((one) => one && modelById(one.option)?.kinds.includes(kind));
 }

@@ -5,11 +5,11 @@ export type NodeName = string;
 
 /** The input of one run: a workload, the model of its implementation, and the faults and requests. */
 export interface Scenario {
-  /** Id of a kind: `cart`. */
+  /** The id of a workload, such as `cart`, or `fileKind` for a scenario file. */
   readonly kind: string;
-  /** The id of a simulation model, such as `delta-crdt`. */
+  /** The id of a simulation model, such as `delta-crdt`, or the protocol of a scenario file. */
   readonly way: string;
-  /** 2 to 9. */
+  /** The number of nodes: 2 to 9, or 1 to 9 in a scenario file. */
   readonly nodes: number;
   /** Steps of the same instant happen in the order given. */
   readonly steps: readonly Step[];
@@ -52,7 +52,7 @@ export type Fault =
   | { readonly at: number; readonly do: 'split'; readonly groups: readonly (readonly NodeName[])[] }
   /** Heals one link or, without `link`, all of them. */
   | { readonly at: number; readonly do: 'heal'; readonly link?: readonly [NodeName, NodeName] }
-  /** The VM is killed: memory is gone, what the protocol keeps on disk stays. */
+  /** `crash` kills the VM, which loses all but the protocol's disk state. `restart` boots it again. */
   | { readonly at: number; readonly do: 'crash' | 'restart'; readonly node: NodeName }
   /** The VM is paused and resumed; its clocks keep running. */
   | { readonly at: number; readonly do: 'freeze' | 'thaw'; readonly node: NodeName }
@@ -140,7 +140,7 @@ export interface NodeDetails {
 /** The cluster at an instant at which something changed. */
 export interface Frame {
   readonly at: number;
-  /** The events at this instant, as sentences. Empty if the nodes only replicated data. */
+  /** The events at this instant, as sentences. Empty if the nodes' state changed without a logged event. */
   readonly events: readonly string[];
   readonly nodes: readonly NodeView[];
   /** The links that are cut in at least one direction. */
@@ -162,7 +162,7 @@ export interface Trace {
 /** The maximum duration of a run, and so the latest time of a step. */
 export const maxRunMs = 120_000;
 
-/** A run goes on for a while after its last step, so that everything can settle. */
+/** Returns the default end of a run: three seconds after the last step, so that the nodes can settle. */
 export function endAfter(steps: readonly { readonly at: number }[]): number {
   return Math.max(0, ...steps.map(({ at }) => at)) + 3000;
 }

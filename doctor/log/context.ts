@@ -44,7 +44,10 @@ export const allowList: LogLine = { forms: ['net_kernel.allow', 'net_kernel:allo
 
 export const otpVersion: LogLine = { forms: ['Erlang/OTP <number> ['] };
 
-/** The name in the report of the supervisor that could not start the distribution: a map since OTP 25, a list before. */
+/**
+ * Matches the rejected node name in the supervisor report of a failed distribution start. The name is in a map since OTP 25, and in a list
+ * before.
+ */
 export const rejectedName: LogLine = {
   forms: ['net_kernel', 'erl_distribution'].flatMap((module) =>
     [' [[<name>,', '…name => <name>,', '…name => <name>}', '…name: <name>,'].map((name) => `${module}, :start_link,${name}`),
@@ -57,7 +60,7 @@ export const nxdomain: LogLine = { forms: ['nxdomain'] };
 
 export const sslMissing: LogLine = { forms: ['undef, [{:ssl', 'ssl_not_started', 'function :ssl.'] };
 
-/** The output of `kubectl get endpoints`. */
+/** Matches output of `kubectl get endpoints` that lists no endpoints. */
 export const noEndpoints: LogLine = { forms: ['ENDPOINTS AGE <word> <none'] };
 
 export const notifierRecovered: LogLine = { forms: ['notifier is receiving messages from other nodes'] };
@@ -136,7 +139,7 @@ export const databaseDown: LogLine = {
   forms: ['failed to connect: ** (DBConnection.ConnectionError)', 'failed to connect: ** (Postgrex.Error)'],
 };
 
-/** The detail of a deadlock in PostgreSQL. */
+/** Matches the detail of a PostgreSQL deadlock on a row or an advisory lock. */
 export const rowWait: LogLine = { forms: ['transaction', 'tuple', 'advisory lock'].map((on) => `waits for <word> on ${on}`) };
 export const tableWait: LogLine = { forms: ['relation', 'virtual transaction'].map((on) => `waits for <word> on ${on}`) };
 

@@ -14,7 +14,7 @@ const unsupportedFormats: readonly (readonly [magic: string, what: string])[] = 
   ['0000feff', 'UTF-32, not UTF-8 or UTF-16'],
 ];
 
-/** `reason` completes "the file is …". */
+/** Returns the log's encoding or, if it is unreadable, a `reason` that completes "the file is …". */
 export function logEncodingOf(bytes: Uint8Array): { readonly encoding: string } | { readonly reason: string } {
   const head = bytes.subarray(0, headSize);
   const start = [...head.subarray(0, 8)].map((byte) => byte.toString(16).padStart(2, '0')).join('');

@@ -1,6 +1,6 @@
 /** Splits chunks of text into lines, in bounded memory. */
 
-/** A longer line is passed on in pieces, as if it were wrapped. */
+/** The maximum number of characters passed on at once. A longer line is split into pieces, as if it were wrapped. */
 const maxPieceLength = 32_768;
 
 export interface LineSplitter {

@@ -73,7 +73,10 @@ export interface Suspicion {
   readonly detail?: string | undefined;
   /** An inference from several lines, shown before them in the evidence. */
   readonly conclusion?: string;
-  /** Set if the log shows that the failure has ended. Such a cause is reported only if no other is. */
+  /**
+   * Set if the log shows that the failure has ended. A line with only such causes is reported only for a single node's log with no ongoing
+   * failure and no probe output.
+   */
   readonly isResolved?: true;
   /** Extra values for the confirming command. Values captured by the matches are added automatically. */
   readonly placeholders?: Placeholders;
@@ -94,8 +97,9 @@ export const possible = suspect('possible');
 export const withDistinguishingValue = (detail: string | undefined, suspicion: Suspicion): Suspicion => ({ ...suspicion, detail });
 
 /**
- * Returns the causes that a matched line suggests. A cause is certain only if it is the line's only cause, or if a captured value or
- * another line singles it out. Without such support it is at most likely, and the line's other causes are listed after it.
+ * Returns the causes that a matched line suggests. A cause stays certain only if it is the line's only cause, or is backed by a captured
+ * value, another line or a `conclusion`. Otherwise it is at most likely and, if it comes first, the line's other causes are added as
+ * possible.
  */
 export function suspicionsOf(line: KnownLine, seen: LogMatch, log: Log): readonly Suspicion[] {
   const { causes } = line;

@@ -26,7 +26,7 @@ export const connectionsFromPeer = (seen: LogMatch, log: Log): readonly LogMatch
       (other) => other.source !== seen.source && mayBeLogOf(other.source, peerOf(seen), log) && mayBeLogOf(seen.source, peerOf(other), log),
     );
 
-/** Only the dialling node logs a connection, so the end of a failure is often in the log of the peer. */
+/** Whether the peer's log shows that the failure has ended. Only the dialling node logs a connection, and that is often the peer. */
 function hasPeerConnected(seen: LogMatch, log: Log): boolean {
   const endsIt = ({ time, lastTime }: LogMatch) =>
     [time, lastTime].some(

@@ -24,7 +24,7 @@ export interface Scanner {
 }
 
 export interface ScannedLog extends Log {
-  /** Whether a line pattern had more than `maxMatchesPerPattern` distinct matches. */
+  /** Whether a pattern that suggests causes had more than `maxMatchesPerPattern` distinct matches. */
   readonly isTruncated: boolean;
   /** Whether the input has timestamped log lines, recognized or not, and not just probe output. */
   readonly hasLogs: boolean;
@@ -118,7 +118,10 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     if (size >= blockSize) scan(maxMatchLength);
   }
 
-  /** Searches all rows but the last ones, which hold at least `lookahead` characters and stay for the next block. */
+  /**
+   * Searches the buffered rows for matches. The last rows, at least `lookahead` characters, stay buffered, and matches that start there
+   * wait for the next block.
+   */
   function scan(lookahead: number): void {
     const text = rows.map((row) => row.text).join('\n');
     let kept = rows.length;

@@ -11,7 +11,7 @@
  * Every repetition is bounded, so a search takes linear time.
  */
 
-/** No template matches more characters than this. */
+/** The assumed upper bound on the length of a match, in characters. The scanner keeps this much lookahead between blocks. */
 export const maxMatchLength = 4096;
 
 /** The maximum prefix length per template. Keeps the combined prefix regex small enough for V8 to optimize. */

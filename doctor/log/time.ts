@@ -1,4 +1,4 @@
-/** The time of a log line. Dates and zones are ignored, so times are only compared within half a day. */
+/** Parses a log line's time of day. Dates and zones are ignored, so two times are assumed to be under 12 hours apart. */
 
 const secondsPerDay = 86_400;
 
@@ -11,7 +11,10 @@ export function timeOf(line: string): number | undefined {
   return match ? Number(match[1]) * 3600 + Number(match[2]) * 60 + Number(`${match[3]}.${match[4] ?? 0}`) : undefined;
 }
 
-/** In seconds. `NaN`, which fails every comparison, if either time is unknown. */
+/**
+ * Returns the seconds from `from` to `to`, between -12 and +12 hours. Returns `NaN`, which fails every comparison, if either time is
+ * unknown.
+ */
 export function elapsed(from: number | undefined, to: number | undefined): number {
   return from === undefined || to === undefined ? Number.NaN : ((to - from + 1.5 * secondsPerDay) % secondsPerDay) - secondsPerDay / 2;
 }

@@ -4,7 +4,7 @@ import { certain, type ProbeClue } from './clue';
 import type { Cluster } from './cluster';
 import type { ClockSample } from './report';
 
-/** Clocks under NTP are within some tens of milliseconds. */
+/** The largest offset that is not reported. Clocks under NTP stay within tens of milliseconds. */
 const toleranceMs = 500;
 
 export interface Skew extends ClockSample {

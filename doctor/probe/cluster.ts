@@ -41,7 +41,10 @@ const ownApplications = ({ applications }: NodeResponse): readonly string[] =>
 
 export const usesIpv6 = ({ distribution }: Member): boolean => distribution.protocol.startsWith('inet6');
 
-/** Whether two nodes are instances of one application, in whichever version. */
+/**
+ * Whether two nodes appear to run the same application: the same release name or, without releases, the same non-platform applications.
+ * Ignores versions.
+ */
 export function runSameApplication(a: Member, b: Member): boolean {
   const [first, second] = [a.distribution.release, b.distribution.release];
   return first !== undefined || second !== undefined ? first === second : ownApplications(a).join() === ownApplications(b).join();
@@ -143,7 +146,10 @@ function memberOf(answer: NodeResponse, distribution: Distribution): Member {
   };
 }
 
-/** With both A and AAAA records, DNS gives each node twice, and only one of the two names exists. */
+/**
+ * Keeps only the DNS results in the node's address family, if there are any. With both A and AAAA records DNS lists each node twice, and
+ * only one of the two names exists.
+ */
 function inOwnAddressFamily(topology: Topology, ipv6: boolean): Topology {
   const usable = topology.nodes?.filter((name) => isIpv6(hostOf(name)) === ipv6);
   return topology.query !== undefined && usable?.length ? { ...topology, nodes: usable } : topology;

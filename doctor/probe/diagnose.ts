@@ -29,7 +29,7 @@ export interface ProbeDiagnosis {
   readonly present: ProbedState;
 }
 
-/** Throws a `ProbeOutputError` if no node of the application is in the reports. */
+/** Diagnoses the probe's reports. Throws a `ProbeOutputError` if they contain neither a node of the application nor any clue. */
 export function diagnoseReports(reports: readonly Report[], formation?: Formation): ProbeDiagnosis {
   const cluster = clusterOf(reports);
   const signs = [

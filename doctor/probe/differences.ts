@@ -3,7 +3,7 @@
 import { certain, groupBy, likely, namesOf, type ProbeClue } from './clue';
 import { areLinked, type Cluster, type Member, pairsOf, reaches } from './cluster';
 
-/** Without epmd, a node dials one fixed port on every peer. */
+/** Detects a node without epmd whose fixed dial port differs from the port that the peer listens on. */
 export function wrongPort({ node, epmd }: Member, peer: Member): readonly ProbeClue[] {
   const [dialled, listening] = [epmd?.dials, peer.epmd?.listens ?? peer.epmd?.dials];
   if (dialled === undefined || listening === undefined || dialled === listening) return [];
@@ -13,7 +13,8 @@ export function wrongPort({ node, epmd }: Member, peer: Member): readonly ProbeC
 
 function settingsOf({ settings, distribution, epmd }: Member): ReadonlyMap<string, string> | undefined {
   if (!settings) return undefined;
-  // epmd tells each node's port to its peers. A custom module may assume that all have the same.
+  // Compare the listening port only without epmd. With epmd, peers look each port up; a custom epmd module may assume one port for all
+  // nodes.
   const port = epmd && !epmd.isUsed && epmd.listens !== undefined ? [[listeningPortLabel, String(epmd.listens)] as const] : [];
   return new Map([...settings, ['-proto_dist', distribution.protocol], ...port]);
 }

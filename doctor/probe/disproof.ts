@@ -48,14 +48,17 @@ export function isMnesiaFullyJoined({ members, member }: Cluster): boolean {
   return replicas.length > 1 && replicas.every(isJoined);
 }
 
-/** Demotes `cookies-differ`, which the probe infers only by elimination, if the logs of all nodes show connections and no rejection. */
+/**
+ * Demotes `cookies-differ`, which the probe infers only by elimination, if there are as many logs as nodes, all but one node logged a
+ * connection, and none logged a wrong cookie.
+ */
 export function demoteUnloggedCookieMismatch(probed: readonly Suspect[], log: Log, { names }: Cluster): readonly Suspect[] {
   const sources = new Set(log.all(connectedLine).map(({ source }) => source));
   if (sources.size < names.length - 1 || log.bySource.size < names.length || log.all(wrongCookie).length > 0) return probed;
   return probed.map((suspect) => (suspect.id === 'cookies-differ' ? { ...suspect, likelihood: 'possible' } : suspect));
 }
 
-/** Removes the causes that the probe disproves. If it missed some nodes, a cause may be demoted to `possible` instead. */
+/** Removes the causes that the probe disproves. A cause that the probe could not fully check may be demoted to `possible` instead. */
 export function withoutDisproved(suspects: readonly Suspect[], probed: readonly Suspect[], cluster: Cluster): readonly Suspect[] {
   const { names, members, member } = cluster;
   const hasAll = members.length > 1 && members.length === names.length && absentFrom(cluster).length === 0;

@@ -5,10 +5,10 @@ import type { NodeResponse } from './report';
 
 const nearLimitRatio = 0.9;
 
-/** The count dips below the limit whenever a connection closes. */
+/** The usage that counts as having reached a limit. It is below 1 because the count dips whenever a connection closes. */
 const atLimitRatio = 0.99;
 
-/** Without `fd_count`, the ports are a lower bound of the descriptors. */
+/** Lists the limits to check. Without `fd_count`, the number of ports serves as a lower bound for the open descriptors. */
 const limitsOf = ({ limits }: NodeResponse) =>
   [
     limits?.has('fd_count')

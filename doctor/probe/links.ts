@@ -14,7 +14,7 @@ export function linkClues(cluster: Cluster): readonly ProbeClue[] {
     ...oneSidedLinkClues(cluster),
     ...absentNodeClues(cluster),
   ];
-  // Discovery does list a misnamed node, under the name that it should have.
+  // If a node is misnamed, drop `peer-not-listed`: discovery does list the node, under the name that it should have.
   const isMisnamed = signs.some(
     ({ cause, likelihood }) => ['base-name-differs', 'host-part-differs'].includes(cause) && likelihood !== 'possible',
   );

@@ -23,13 +23,13 @@ const number = (value: unknown): number | undefined => (typeof value === 'number
 const text = (value: unknown): string | undefined => (typeof value === 'string' ? decode(value) : undefined);
 const texts = (value: unknown): readonly string[] => [...new Set(list(value).flatMap((item) => text(item) ?? []))].sort();
 
-/** Control characters are replaced, because a name ends up in a terminal. */
+/** Decodes percent-encoded text. Replaces control and format characters, because the result is printed to a terminal. */
 function decode(encoded: string): string {
   let decoded = encoded;
   try {
     decoded = decodeURIComponent(encoded);
   } catch {
-    // Not UTF-8: it stays encoded.
+    // Keep invalid UTF-8 percent-encoded.
   }
   return decoded.replace(/[\p{Cc}\p{Cf}]/gu, '\uFFFD');
 }
@@ -102,7 +102,7 @@ function parseDistribution(value: Fields): Distribution {
     protocol: text(value.protocol) ?? 'inet_tcp',
     listensOn: text(value.interface),
     allowed: texts(value.allowed),
-    // During a change it is `{:ongoing_change_to, seconds}`.
+    // While the tick time is being changed, the value is `{:ongoing_change_to, seconds}`.
     tickTime: number(value.tick_time) ?? number(list(value.tick_time)[1]),
     preventsOverlap: value.prevent_overlap === true,
     connectsAll: value.connect_all !== false && value.global_groups !== true,

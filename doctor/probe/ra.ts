@@ -6,7 +6,7 @@ import type { RaMember, RaServer } from './report';
 
 type Server = RaServer & { readonly node: string };
 
-/** The probe reads this many servers of a node. */
+/** The maximum number of `:ra` servers that the probe reads on one node. */
 export const maxProbedRaServers = 50;
 
 const idOf = ({ name, node }: RaMember): string => `${name} ${node}`;

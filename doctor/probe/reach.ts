@@ -1,4 +1,4 @@
-/** Running nodes that cannot be dialled, whether or not they are connected now: they may have dialled out. */
+/** Detects running nodes that cannot be dialled. Such a node may still be connected, through links that it opened itself. */
 import { baseOf, hostOf } from '../log/node-names';
 import { certain, likely, type ProbeClue } from './clue';
 import { areLinked, type Cluster, dialResultOf, listensElsewhere, type Member, usesIpv6 } from './cluster';

@@ -27,7 +27,7 @@ export function whyNotConnected(a: Member, b: Member, cluster: Cluster): readonl
   const ports = arePortsOpen ? ' and an open port' : '';
   const text = `${a.node} and ${b.node} have compatible names and protocols${ports}, and are not connected.`;
   const usesTls = a.distribution.protocol.endsWith('_tls');
-  // If the ports are open and discovery dials, only the handshake can be failing.
+  // If a port is open, discovery dials and TLS is off, the handshake is probably failing on the cookie.
   const cookies = arePortsOpen && undialled.length === 0 && !usesTls ? likely : possible;
   return [
     ...differences,

@@ -44,7 +44,10 @@ function versionClues(instances: readonly Member[]): readonly ProbeClue[] {
   return [...otp, ...others].map((text) => certain('versions-differ', text));
 }
 
-/** Detects nodes on which the release's main application is not running. Other applications may be started on demand. */
+/**
+ * Detects nodes that do not run the release's main application while other nodes do. Ignores other applications, which may be started on
+ * demand.
+ */
 function stoppedApplicationClues(instances: readonly Member[]): readonly ProbeClue[] {
   const release = instances[0]?.distribution.release;
   if (release === undefined) return [];
@@ -56,7 +59,7 @@ function stoppedApplicationClues(instances: readonly Member[]): readonly ProbeCl
 }
 
 function notInEpmdClues({ node, epmd, unread, distribution }: Member): readonly ProbeClue[] {
-  // A hidden node may not listen at all, and another carrier may not use epmd.
+  // A hidden node may not listen at all, and a custom distribution protocol may not use epmd.
   if (distribution.isHidden || !/^inet6?_(?:tcp|tls)$/.test(distribution.protocol)) return [];
   if (unread.length === 1 && unread[0]?.part === 'epmd' && unread[0].timedOut) {
     return [likely('peer-not-in-epmd', `${node} answers, but the epmd on its host does not.`, node)];

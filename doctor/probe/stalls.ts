@@ -40,7 +40,7 @@ function stuckProcesses({ node, processes = [] }: NodeResponse): readonly ProbeC
   });
 }
 
-/** The run queue length allowed per scheduler and per node. Nodes count because the probe itself runs a dozen processes for each. */
+/** The run queue threshold is this times (schedulers + nodes). Nodes count because the probe itself runs a dozen processes for each. */
 const longRunQueue = 25;
 
 export function schedulerSaturationClues(

@@ -21,7 +21,7 @@ function causesOfName(seen: LogMatch, log: Log, otherwise: readonly Suspicion[])
   if (host === undefined && seen.text.includes('long node name')) return [certain('host-has-no-domain', report)];
   const kind = report && findAdjacent(report, nameKind, log, 0, 6);
   if (host?.includes('.') && kind?.text.includes('short')) return [certain('short-name-with-dots', report)];
-  // The name is well formed.
+  // The name is well formed, so prefer the causes that are not about a malformed name.
   const others = otherwise.filter(({ cause }) => !['name-variable-empty', 'name-has-invalid-character'].includes(cause));
   if (host === undefined && kind?.text.includes('long')) return [...others, possible('host-has-no-domain', report)];
   return others.length > 0 ? others : otherwise;

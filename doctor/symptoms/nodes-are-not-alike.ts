@@ -8,7 +8,7 @@ import page from './nodes-are-not-alike.md';
 const unhandledRemoteMessage: KnownLine = {
   origin: 'Elixir: Logger.Translator; OTP: gen_server.erl; syn: syn_registry.erl',
   causes: ['message-of-other-version', 'cluster-message-unhandled'],
-  // Each form proves that the message came from another node.
+  // Each form suggests a message from another node: it has a remote pid or node name, or comes from a replicating library.
   forms: [
     'no function clause matching in <module>.handle_call/3…Last message (from <remote>)',
     '.handle_call(…, {<remote>,',

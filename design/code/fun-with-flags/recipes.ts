@@ -25,7 +25,7 @@ config :fun_with_flags, :cache, enabled: false
   'No cache in tests.',
 ];
 
-/** Skips the setup if the project already uses FunWithFlags. The library works without configuration, so a dependency counts as use. */
+/** Skips the setup if the project already uses FunWithFlags. The library works without configuration, so merely depending on it counts. */
 function skipSetupIfInUse(recipe: Recipe, target: InstallTarget): Recipe {
   const { listed, configured, migrations, hasOwnMigration } = findLibraryUsage('fun_with_flags', flagsMigration, target);
   // Ignore config that this recipe wrote: an earlier run may have created a config file without editing the existing files.

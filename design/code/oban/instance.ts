@@ -25,8 +25,8 @@ const envLookupPattern = new RegExp(
 );
 
 /**
- * Reads the files that define an Oban facade or start Oban. Searches the modules mentioned in `texts`, and the files with `oban` or `job`
- * in their names.
+ * Reads the files that have `use Oban` or start Oban. Searches the modules mentioned in `texts`, and the files directly in `lib/<app>` with
+ * `oban` or `job` in their names.
  */
 export async function obanFiles(
   app: string,

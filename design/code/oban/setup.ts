@@ -20,7 +20,7 @@ export function adaptToOban(general: Recipe, target: InstallTarget, runsJobs = t
   const block = write(template.slice(template.indexOf('config :'))).trim();
   const instances = instancesOf(target);
   const { listed, configured, migrations, hasOwnMigration } = findLibraryUsage('oban', migration, target);
-  // Oban does nothing until it is set up, so an entry in mix.exs alone does not count as use: it was just added.
+  // Oban does nothing until it is set up, so an entry in mix.exs alone does not count as use: the dependency was probably just added.
   const signs = [...migrations, ...configured, ...listed.filter((path) => path !== 'mix.exs')];
   if (signs.length + instances.length === 0 && !starts(obanChild) && !hasOwnMigration) return recipe;
 
@@ -138,7 +138,10 @@ function extendSettings(target: InstallTarget, config: ObanInstance['config'], j
   else addToOptionList(target, config, 'plugins', `{Oban.Plugins.Cron, crontab: [${job}]}`, harm);
 }
 
-/** Adds an entry to every list under a key, since a later one may replace an earlier one. Returns whether any was changed. */
+/**
+ * Adds an entry to the `key:` list in each non-test Oban setting, since a later list may replace an earlier one. Creates the list if there
+ * is none. Returns whether a file was changed.
+ */
 function addToOptionList(target: InstallTarget, config: ObanInstance['config'], key: string, entry: string, harm: string): boolean {
   const { draft } = target;
   const what = 'Extends the settings of Oban.';

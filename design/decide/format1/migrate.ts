@@ -132,7 +132,9 @@ function closestForClass(answers: Values): Situation {
   };
 }
 
-/** Derives the `twice` answer (the cost of duplicates). If the old answers disagree, the one that protects the data wins. */
+/**
+ * Derives the `twice` answer (the cost of duplicates). An invariant other than `unique`, or costly duplicates, override `serve-both-sides`.
+ */
 function duplicateCostOf({ invariants = [], duplicateExecution, partition, lostUpdate }: Values): string | undefined {
   const rules = [invariants].flat().filter((rule) => rule !== 'none');
   if (rules.some((rule) => rule !== 'unique') || duplicateExecution === 'serious' || duplicateExecution === 'critical') return 'damage';

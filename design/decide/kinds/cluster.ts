@@ -30,7 +30,7 @@ const withMultiRaft: Partial<Option> = {
   watch: ['A group within one data centre is unavailable while that data centre is.', ...partisan.watch],
 };
 
-/** Partisan is for more nodes than a mesh carries, for networks that others reach, and for several data centres. */
+/** Favours Partisan on an open network, across data centres, or above the full-mesh node limit. Penalizes it otherwise. */
 const partisanOverrides: OptionOverrides = ({ nodes = 0, network, regions }) => {
   if (network === 'open') return withTls;
   if (regions) return withMultiRaft;

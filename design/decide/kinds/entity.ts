@@ -147,7 +147,7 @@ export const entity = kindFrom(page, {
             ...localProcess.watch.slice(0, 2),
           ],
         }),
-        // The row then records only ownership, so avoid the penalty for persisting disposable state.
+        // Here the row records only ownership, so avoid the penalty for persisting disposable state.
         ...(twice === 'damage' && !survives && { keeps: 'shared' }),
       }),
     ],

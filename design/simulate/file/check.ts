@@ -14,7 +14,10 @@ export interface Overlap {
   readonly claim: string;
 }
 
-/** In Raft only leaders of the same term count: one of an earlier term can commit nothing. */
+/**
+ * Finds the periods with several active leaders or holders. In Raft only leaders of the same term count, since one of an earlier term
+ * cannot commit.
+ */
 export function overlapsOf({ frames, until }: Trace): readonly Overlap[] {
   const overlaps: Overlap[] = [];
   for (const [index, { at, nodes: all }] of frames.entries()) {

@@ -34,7 +34,10 @@ export function historyOf(scenario: Scenario, { until, operations }: Trace): His
   const writes = operations.filter(({ request }) => request.do !== 'read');
   const removes = writes.filter(({ request, outcome }) => request.do === 'remove' && outcome === 'yes');
 
-  /** Whether a value reflects this write. A remove is reflected if the writes that it removed are absent. */
+  /**
+   * Whether a value reflects a write: it includes the write, or a remove deleted that write. A remove is reflected if the writes that it
+   * deleted are absent, or if another write is present.
+   */
   const reflects = (value: bigint, write: Operation): boolean =>
     write.request.do === 'remove'
       ? (value & resultOf(write)) === 0n ||

@@ -1,6 +1,7 @@
 /**
- * `DeltaCrdt.AWLWWMap`: an add wins over a concurrent remove, and of concurrent adds the one with the highest timestamp is read. Immutable.
- * Every add carries a dot, its replica's next number; an add that only one side has is new if the other has not seen its dot, and removed if it has.
+ * An immutable model of `DeltaCrdt.AWLWWMap`: an add wins over a concurrent remove, and among concurrent adds the highest timestamp wins.
+ * Each add has a dot (replica id and sequence number). In a merge, an add that only one side has is kept, unless the other side has seen
+ * its dot and so must have removed it.
  */
 
 interface Add {

@@ -11,11 +11,11 @@ const leaseDuration = 0.9 * promiseDuration;
 
 export const renewalInterval = 200;
 
-/** The leader measures its lease with `now`; followers always use the monotonic clock. */
+/** Creates one node's lease state. The leader measures its lease with `now`; followers time their promises with the monotonic clock. */
 export function leaderLease(host: Pick<Host<never>, 'self' | 'size' | 'first' | 'monotonic'>, now: () => number) {
   /** Per follower, when the last renewal that it acknowledged was sent. */
   const acknowledged = new Map<number, number>();
-  // A restarted node does not know what it promised.
+  // A restarted node has forgotten its last promise, so it waits out a full `promiseDuration`.
   let promisedUntil = host.first ? Number.NEGATIVE_INFINITY : host.monotonic() + promiseDuration;
   return {
     now,

@@ -23,7 +23,7 @@ interface MnesiaDisk {
 /** How long a starting node looks for running ones before it loads its own copy. */
 const peerWaitMs = 300;
 
-/** `majority: true` is the table property of this name. */
+/** The option `majority: true` models Mnesia's table property: a transaction aborts unless a majority of the copies is reachable. */
 export const mnesia: Protocol<MnesiaMessage, MnesiaDisk> = {
   start(host, { majority }, disk) {
     const { self, size } = host;

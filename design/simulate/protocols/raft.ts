@@ -1,6 +1,6 @@
 /**
- * Raft as `:ra` does it: no heartbeats, but a follower that loses the connection to its leader asks for votes, and before it begins a new term
- * it asks whether it would be elected (pre-vote). No snapshots, no change of members.
+ * Models Raft as in `:ra`. There are no heartbeats: a follower starts an election when it loses the connection to its leader, with a
+ * pre-vote before the new term. Leader leases, which `:ra` lacks, are optional. Snapshots and membership changes are not modelled.
  */
 import { apply, type Host, majority, type Options, type PendingRequest, type Protocol, type Replica, serve } from '../protocol';
 import { leaderLease, renewalInterval } from './leader-lease';
@@ -174,7 +174,10 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
     host.after(renewalInterval, () => renewLease(ofTerm));
   }
 
-  /** A new leader knows what is committed only once an entry of its own term is. */
+  /**
+   * Whether a read may bypass the log. A lease holder must first commit an entry of its own term, because only then is its commit index
+   * current.
+   */
   function mayReadLocally(): boolean {
     return reads === 'local' || (role === 'leader' && termAt(commit) === term && lease?.isHeld() === true);
   }
@@ -253,7 +256,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
 
   function advance(): void {
     const reached = match.map((index, node) => (node === self ? log.length : index)).sort((a, b) => b - a)[quorum - 1] ?? 0;
-    // Entries of earlier terms are committed together with one of this term only.
+    // Commit by counting replicas only for an entry of the current term. Earlier entries are committed along with it.
     if (reached <= commit || termAt(reached) !== term) return;
     commitUpTo(reached);
     toPeers(appendEntriesFor);

@@ -1,4 +1,4 @@
-/** Last write wins by the wall clock: each key has a value and a time, and the later time stays. */
+/** Models last-write-wins registers: each key keeps the value with the latest timestamp. */
 import { apply, type Protocol } from '../protocol';
 import { keepSyncing, otherNodes } from './delta-crdt';
 

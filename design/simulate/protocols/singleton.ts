@@ -1,4 +1,7 @@
-/** One process with state for the whole cluster, registered with `:global` or Horde. A side that cannot see it starts another, without the state. */
+/**
+ * Models one stateful process for the whole cluster, registered with `:global` or Horde. A side of a partition that cannot see the process
+ * starts another with empty state.
+ */
 import { type Protocol, serve } from '../protocol';
 import { otherNodes } from './delta-crdt';
 import { hordeHasQuorum } from './horde';

@@ -2,7 +2,7 @@
 import type { Protocol } from '../protocol';
 import { keepSyncing, otherNodes } from './delta-crdt';
 
-/** `broadcast_period` is 1.5 seconds in the library. */
+/** Milliseconds between broadcasts. The library's `broadcast_period` is longer: 1.5 seconds. */
 const heartbeat = 300;
 
 export const tracker: Protocol<ReadonlyMap<string, string>> = {

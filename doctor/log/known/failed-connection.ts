@@ -125,7 +125,7 @@ interface FailedDial {
 
 const dialledNames = (log: Log): ReadonlySet<string> => new Set(log.all(unableToConnect).map((seen) => peerOf(seen) ?? ''));
 
-/** The causes of other lines that give the reason for this failure. */
+/** Finds other log lines that give the reason for this failed connection, and returns the top cause of each. */
 function explanationOf({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
   const causesOf = (line: KnownLine, matches: (other: LogMatch) => boolean): readonly Suspicion[] => {
     const other = log.all(line).find(matches);
@@ -135,7 +135,8 @@ function explanationOf({ seen, peer, host }: FailedDial, log: Log): readonly Sus
   const onHost = ({ values }: LogMatch) => values.host === host;
   const isPeer = (other: LogMatch) => peerOf(other) === peer;
   const dialled = dialledNames(log);
-  // A rejection names the dialling node. That node is among the failed targets only if discovery runs on both sides.
+  // A rejection line names the dialling node. Relate it to this failure if it names our peer, or a non-shell node that no failed dial
+  // targets: with discovery on one side only, that may be this node.
   const isRejection = (other: LogMatch) => isPeer(other) || (!isShell(peerOf(other)) && !dialled.has(peerOf(other) ?? ''));
   const service = log.all(clusterIp).find(onHost);
   return [

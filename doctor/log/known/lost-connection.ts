@@ -45,7 +45,7 @@ export const tickTimeout: KnownLine = {
 };
 
 /**
- * In seconds. Both ends of a dead link time out within `tickInterval` of each other. A running node logs a lost peer within
+ * In seconds. Both ends of a dead link time out within `tickIntervalSeconds` of each other. A running node logs a lost peer within
  * `peerReactionSeconds`, about one discovery interval.
  */
 const tickInterval = 16;

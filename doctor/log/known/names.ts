@@ -17,7 +17,10 @@ const longNames: KnownLine = {
   suggests: (seen, log) => (findNearby(seen, illegalHost, log, 3) ? [] : wrongKindOfName('long-name-dials-short', seen, log)),
 };
 
-/** OTP logs a host with dots only under short names, and one without them only under long names. */
+/**
+ * OTP rejects a host with dots only under short names, and a host without dots only under long names, so the host reveals the node's name
+ * kind.
+ */
 export const illegalHost: KnownLine = {
   origin: 'OTP: inet_tcp_dist.erl',
   causes: ['short-name-dials-long', 'long-name-dials-short', 'ipv6-without-inet6'],

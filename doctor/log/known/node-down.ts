@@ -17,7 +17,9 @@ import {
 import { mayBeLogOf } from '../sources';
 import { elapsed } from '../time';
 
-/** Whether the node that logged `seen` later dialled or connected to a peer, which shows that it has restarted. */
+/**
+ * Whether the source of `seen` later logged a line about a peer, other than a libcluster disconnect. That is taken as a sign of a restart.
+ */
 const hasRestartedSince = (seen: LogMatch, log: Log): boolean =>
   (log.bySource.get(seen.source) ?? []).some(
     (other) => other.sequence > seen.sequence && peerOf(other) !== undefined && !log.all(disconnectedLine).includes(other),
@@ -118,7 +120,7 @@ const noProcesses: KnownLine = {
   forms: ['Too many processes', 'SystemLimitError) a system limit has been reached :erlang.spawn'],
 };
 
-/** Mnesia uses the same atom in a longer tuple, for any table that it cannot load. */
+/** The forms avoid Mnesia's longer `{:system_limit, table, …}` tuple, which only means that a table could not be loaded. */
 const systemLimit: KnownLine = {
   origin: 'OTP: erts; Elixir: SystemLimitError',
   causes: ['process-limit-reached', 'port-limit-reached'],

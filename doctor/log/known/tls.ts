@@ -3,7 +3,10 @@ import { httpsListener, tlsAlert } from '../context';
 import { type KnownLine, type Log, type LogMatch, likely, type Suspicion, suspicionsOf } from '../log-line';
 import { elapsed } from '../time';
 
-/** The handshake of plain distribution begins with a zero byte, and a request of plain HTTP with a letter. */
+/**
+ * Matches a TLS listener's alert about a non-TLS distribution handshake. Record type 0 identifies it: a plain HTTP request starts with a
+ * letter instead.
+ */
 export const plainHandshake: KnownLine = {
   origin: 'OTP: tls_record.erl',
   causes: ['tls-distribution-mismatch', 'stranger-on-distribution-port'],
