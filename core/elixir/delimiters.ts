@@ -1,6 +1,6 @@
 /**
- * Matches the quotes, brackets and `do … end` of Elixir source without parsing it. It is fast enough for every file, and it locates an unclosed
- * delimiter better than the parser's error recovery does. Only the parser decides that a file is broken.
+ * Matches the quotes, brackets and `do … end` of Elixir source without parsing it. The scan is fast enough for every file, and locates an
+ * unclosed delimiter better than the parser's error recovery does. Only the parser decides that a file is broken.
  */
 import type { ReadProblem } from '../text/problem';
 

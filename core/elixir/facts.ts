@@ -22,7 +22,7 @@ export interface FileFacts {
   /** The code outside any module, as in a config file or a script. */
   readonly script: Expr;
   readonly comments: readonly Comment[];
-  /** All calls, keyed by `Module.function`, in source order. If the module is unknown, the key is `?.function`. */
+  /** All calls, keyed by `Module.function` and ordered by id. If the module is unknown, the key is `?.function`. */
   readonly calls: ReadonlyMap<string, readonly Call[]>;
   /** All captures of the form `&Mod.fun/arity`, keyed by `Module.function`. */
   readonly captures: ReadonlyMap<string, readonly Capture[]>;
@@ -116,7 +116,10 @@ export function exprsIn(file: FileFacts, about: CodeUnit | FileFacts): readonly 
 
 export const callsIn = (file: FileFacts, part: CodeUnit): readonly Call[] => exprsIn(file, part).filter((e) => e.kind === 'call');
 
-/** Returns the calls to any of `functions`, in source order. `within` limits the search to a module or function clause. */
+/**
+ * Returns the calls to any of `functions`, ordered by id for one function and by position for several. `within` limits the search to a
+ * module or function clause.
+ */
 export function callsTo(file: FileFacts, functions: readonly Mfa[], within?: CodeUnit): readonly Call[] {
   const found: Call[] = [];
   for (const mfa of functions) {

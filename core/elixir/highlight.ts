@@ -117,7 +117,7 @@ function assignInCall(target: SyntaxNode, args: SyntaxNode | undefined, text: st
   const [receiver, name] = target.kids;
   if (target.kind !== 'dot' || !receiver || name?.kind !== 'identifier') return;
   if (receiver.kind === 'atom') assign(receiver, 'module');
-  // Without a module or arguments it is a field: `state.leader`.
+  // With neither a module nor arguments, this is a field access such as `state.leader`.
   if (args || receiver.kind === 'atom' || ownKind(receiver, text) === 'module') assign(name, 'function');
 }
 
@@ -129,7 +129,7 @@ function definedName(head: SyntaxNode | undefined, text: string): SyntaxNode | u
   return name?.kind === 'identifier' ? name : undefined;
 }
 
-/** Documentation is shown as a comment, as other grammars of Elixir do. */
+/** Highlights an attribute's name. The string of a `@doc` is highlighted as a comment, as in other Elixir grammars. */
 function assignInAttribute(operand: SyntaxNode, text: string, assign: AssignHighlight): void {
   const [name, args] = operand.kind === 'call' ? operand.kids : [operand];
   if (name?.kind !== 'identifier') return;
@@ -138,7 +138,7 @@ function assignInAttribute(operand: SyntaxNode, text: string, assign: AssignHigh
   if (value && literalKinds[value.kind] === 'string' && docAttributes.has(textOf(name, text))) assign(value, 'comment');
 }
 
-/** While code is being typed, the parser leaves the parts of an unfinished call or string side by side. */
+/** Highlights keywords and strings in an error node, where the parser leaves the parts of an unfinished call or string as siblings. */
 function assignInBrokenCode({ kids }: SyntaxNode, text: string, assign: AssignHighlight): void {
   for (const kid of kids) {
     if (kid.kind === 'identifier' && keywordCalls.has(textOf(kid, text))) assign(kid, 'keyword');

@@ -1,6 +1,6 @@
 /** The names that Elixir imports into every module automatically. */
 
-/** Functions and macros of `Kernel` that code calls without a module; special forms and definitions are not here. */
+/** The common functions and macros of `Kernel`, excluding special forms and definitions. */
 export const kernelFunctions: ReadonlySet<string> = new Set(
   (
     'abs apply binary_part bit_size byte_size ceil div elem exit floor get_and_update_in get_in hd inspect is_atom is_binary ' +

@@ -1,4 +1,4 @@
-/** Text → syntax tree: the one place that loads the grammar. */
+/** Parses Elixir text into a syntax tree with tree-sitter, incrementally after a small edit. */
 
 import { Edit, Language, type Node, type ParseOptions, Parser, type Point, type Tree } from 'web-tree-sitter';
 import runtime from 'web-tree-sitter/web-tree-sitter.wasm';
@@ -80,8 +80,9 @@ async function load(): Promise<ElixirParser> {
   }
 
   /**
-   * Parses a small edit of `last` incrementally, or returns undefined. Error recovery depends on which old nodes are reused, and findings
-   * must not. So the definitions around the change are reparsed, as is the rest of the file if the errors extend beyond them.
+   * Parses a small edit of `last` incrementally, or returns undefined. Tree-sitter's error recovery depends on which old nodes are reused,
+   * but findings must not depend on the edit history. So the definitions around the change are reparsed, as is the rest of the file if the
+   * errors extend beyond them.
    */
   function parseEdited(text: string): Tree | undefined {
     if (!last) return undefined;

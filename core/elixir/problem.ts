@@ -5,8 +5,8 @@ import type { FileFacts } from './facts';
 import { depthLimit } from './ir';
 
 /**
- * Cheaply tests for unbalanced delimiters or excessive nesting, so that such a file is parsed even if no rule needs it. One delimiter can
- * account for up to four levels of expressions.
+ * Cheaply tests for unbalanced delimiters or excessive nesting, so that such a file is parsed even if no rule needs it. Each level of
+ * delimiters is counted as four levels of expressions.
  */
 export function looksBroken(text: string): boolean {
   const { problem, depth } = matchDelimiters(text);
@@ -24,7 +24,10 @@ export function elixirProblemOf({ path, text, broken, errorAt = 0, tooDeepAt }: 
   return matchDelimiters(text).problem ?? { kind: 'syntax', at: errorAt, cause };
 }
 
-/** Whether the file is an EEx template of a generator, which may have an `.ex` name. Ordinary code has EEx tags only inside strings. */
+/**
+ * Whether the file looks like a generator's EEx template: it has EEx tags, and either is in a `priv` or templates folder, or has a tag at
+ * the start of a line or in a module name.
+ */
 function isTemplate(path: string, text: string): boolean {
   if (!text.includes('<%') || !text.includes('%>')) return false;
   return /(?:^|\/)(?:priv|\w*templates?)\//.test(path) || /^(?:defmodule [\w.]*)?<%/m.test(text);

@@ -50,7 +50,7 @@ export interface PackedTree {
   readonly errorAt?: number;
 }
 
-/** Node kinds that never have children. */
+/** Node kinds that are read as leaves, without visiting their children. */
 const leafKinds: ReadonlySet<NodeKind> = new Set([
   'identifier',
   'alias',

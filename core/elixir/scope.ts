@@ -6,7 +6,7 @@ export interface Scope {
   readonly module: string | undefined;
   /** Inside an expanded `quote`: the module that defines the macro. */
   readonly quotedIn?: string | undefined;
-  /** Short name → full name. Replaced, never changed, so that inner scopes leave outer ones alone. */
+  /** Maps short names to full names. The map is replaced rather than mutated, so that inner scopes do not affect outer ones. */
   aliases: ReadonlyMap<string, string>;
   imports: readonly Import[];
   /** Functions that the enclosing module defines, by name, with the arities they can be called with. */

@@ -1,6 +1,6 @@
 /**
- * Limits analysis work by counting steps, which the queries on facts report. Unlike a timeout, a step budget stops a rule at the same point
- * on every machine.
+ * Limits analysis work by counting steps: queries on facts call `countSteps`. Unlike a timeout, a step budget stops a rule at the same
+ * point on every machine.
  */
 
 /** Thrown by `countSteps` when the budget is exceeded. */
@@ -18,7 +18,7 @@ export function countSteps(count = 1): void {
   if (stepsTaken > limit) throw new OutOfSteps();
 }
 
-/** Does the work with a budget of its own, and returns how many steps it took. */
+/** Runs `work` with a limit of `steps`, and returns the steps taken. They are also added to the caller's count. */
 export function withBudget(steps: number, work: () => void): number {
   const outer = { taken: stepsTaken, limit };
   stepsTaken = 0;

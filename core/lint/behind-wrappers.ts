@@ -110,7 +110,7 @@ function inlinedEditsIn(written: FileFacts, options: CheckOptions): ((rule: Rule
   };
 }
 
-/** The reported finding that overlaps a range. Of several, the one whose ends are nearest. */
+/** Returns the unsilenced finding that overlaps `at`. If several do, picks the one whose start and end are closest to those of `at`. */
 function findingAt(findings: readonly Finding[], at: Range): Finding | undefined {
   const distanceOf = ({ range }: Finding): number => Math.abs(range.start - at.start) + Math.abs(range.end - at.end);
   return findings.filter(({ range, silencedBy }) => !silencedBy && overlaps(range, at)).sort((a, b) => distanceOf(a) - distanceOf(b))[0];
@@ -168,7 +168,10 @@ function mappedToText(run: RuleRun, finding: Finding): readonly Finding[] {
   return [withWrittenEdits(run, { ...(cause && { cause }), ...atCall, ...(origin && { range: origin }), ...(alsoAt && { alsoAt }) })];
 }
 
-/** Callers share a cause if their findings involve only the wrapper's code. A race also involves the caller's other step. */
+/**
+ * Returns a `cause` key that groups the findings at different calls of one wrapper. The key includes the related places, so races with
+ * different second steps stay separate.
+ */
 function sharedCauseOf({ range, related = [], defect, about }: Finding, calls: readonly Expansion[]): string | undefined {
   const wrapper = calls.find(({ call }) => contains(call.range, range) && overlaps(call.callee, range))?.path.at(-1);
   if (!wrapper || defect || about) return undefined;
@@ -206,7 +209,10 @@ function silenceIfCallersAreSafe(run: RuleRun, finding: Finding): Finding {
   return call ? { ...finding, silencedBy: { ...call, message } } : finding;
 }
 
-/** If `def` is a wrapper that only forwards its arguments, and the rule reports none of its callers, returns its first call site. */
+/**
+ * Returns the first call site of `def`, if `def` only forwards its arguments and all its callers are safe. A caller is safe if it has no
+ * finding, or passes this same test, up to `hops` levels.
+ */
 function safeCallSiteOf(run: RuleRun, home: FileFacts, def: FunctionDef, hops = 2): Place | undefined {
   const { written, code, operationsOf, findingsIn } = run;
   const fn = onlyForwards(wrapperOf(def, home)) ? summaryOf(code, fullNameOf(def), def.arity) : undefined;
@@ -228,7 +234,10 @@ const rangesInFileOf = ({ range, related = [] }: Finding): readonly Range[] => [
   ...related.flatMap((place) => (place.path ? [] : place.range)),
 ];
 
-/** Reduces a finding's ranges to plain offsets, adds `path` to its related places, and drops edits if they or it touch inlined code. */
+/**
+ * Reduces a finding's ranges to plain offsets, and adds `path` to its related places. Drops a fix or suggestion if its edits, or the
+ * finding itself, touch an `opaque` (inlined) range.
+ */
 function withSourceRanges(finding: Finding, path: readonly RelatedPlace[], opaque: readonly Range[]): Finding {
   const { related = [], fix, suggestions, silencedBy, ...rest } = finding;
   const offsets = <Placed extends { readonly range: Range }>({ range: { start, end }, ...all }: Placed) => ({

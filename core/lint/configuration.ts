@@ -1,4 +1,4 @@
-/** `.netsplit.json`: parsing, and the severity of a rule for a file. */
+/** Parses `.netsplit.json`, merges it with user settings, and looks up the exclusions and overrides for a file. */
 import { createScanner, type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 import { onceFor } from '../elixir/facts';
 import { codeFenceIn } from '../text/code-fence';

@@ -53,14 +53,15 @@ export function* findingsForVersion(project: Dependencies, name: string, finding
     if (isReportable(coverage, finding.basis ?? 'known-mistake')) yield downgradeIfUnverified(finding, coverage, name);
 }
 
-/** The basis of a finding about a name that is not among the known ones. */
+/** Classifies an unrecognized name: a misspelling of one of `known`, a known mistake, or merely absent from the tables. */
 export function basisOf(name: string, known: Iterable<string>, isKnownMistake = false): Basis {
   return [...known].some((other) => isMisspelling(name, other)) ? 'misspelling' : isKnownMistake ? 'known-mistake' : 'absent';
 }
 
 /**
- * Whether two names differ only in case and underscores, or by one added, missing, changed or swapped letter. Stricter than `nearest`,
- * because new names resemble old ones: `set_members` and `get_members`, `start` and `restart`, `put` and `put!`.
+ * Whether two names differ only in case and underscores, or by one added, missing, changed or swapped letter after the first (if one has at
+ * least five characters). Stricter than `nearest`, because new names resemble old ones: `set_members` and `get_members`, `start` and
+ * `restart`, `put` and `put!`.
  */
 export function isMisspelling(name: string, known: string): boolean {
   const [a = '', b = ''] = [name, known].map((word) => word.toLowerCase().replaceAll('_', ''));

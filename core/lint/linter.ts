@@ -63,7 +63,7 @@ function configuredFormerRules(rule: Rule, options: Pick<LintOptions, 'isConfigu
 /** The step budget for one run of `check` or `checkProject`. Real files take up to 50,000 steps. */
 export const ruleBudget = 2_500_000;
 
-/** Runs the rules over the facts of one file. Never throws. */
+/** Runs the rules over the facts of one file. An exception in a rule's `check` is returned in `failures`. */
 export function lint(file: FileFacts, options: LintOptions): LintResult {
   const candidates = new Set(options.candidates ?? options.rules);
   const raising = callsTo(file, ['?.assert_raise', 'ExUnit.Assertions.assert_raise']);

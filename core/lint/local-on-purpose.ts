@@ -22,8 +22,8 @@ interface LocalStoreComment {
 }
 
 /**
- * Finds such a comment at the given place, or at the declaration of `store` (for example `Cachex :plans`). `file`, if given, replaces the
- * project's saved copy of that file.
+ * Finds a comment that marks a store as node-local, at the given place or at the declaration of `store` (for example `Cachex :plans`).
+ * `file`, if given, replaces the project's saved copy of that file.
  */
 export function localStoreCommentAt(
   code: Code | undefined,

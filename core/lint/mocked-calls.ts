@@ -1,4 +1,4 @@
-/** A test that replaces a module's function breaks when an edit calls another function or arity in its place. */
+/** Warns when an edit removes a call that a test mocks, since the mock would no longer intercept it. */
 
 import { defineSearch } from '../analysis/sources/file-queries';
 import { lastPart } from '../analysis/sources/project-sources';

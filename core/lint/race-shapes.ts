@@ -2,8 +2,8 @@
 
 export interface RaceShape {
   /**
-   * Where the contended state is. Database `rows` are always compared; other state needs `observe`. `node` state is raced on a single node,
-   * since two nodes would differ even after the fix.
+   * Where the contended state is: database `rows`, the memory of one `node`, or another `store`. The lab compares rows by default; other
+   * state needs an `observe` expression. `node` state is raced on a single node, since two nodes would differ even after the fix.
    */
   readonly state: 'rows' | 'node' | 'store';
   /** Whether the second call is a reader of the state. Otherwise the function races with itself. */

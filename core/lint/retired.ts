@@ -12,7 +12,7 @@ export interface RetiredRule {
   readonly reason: string;
   /** An explanation of the defect and advice on it, both still valid. */
   readonly rationale: string;
-  /** The rule that reports its findings now. That rule sets `formerRule` on them. */
+  /** The id of the rule that now reports this rule's findings, with `formerRule` set. */
   readonly mergedInto?: string;
 }
 

@@ -12,7 +12,10 @@ import { type EditedFile, type GateContext, refusalOf } from './gate/gate';
 import { mockCaveatOf } from './mocked-calls';
 import type { SuggestedEdit, Suggestion } from './rule';
 
-/** Marks code in a suggestion that the user has to confirm or replace. Stops with the same text are edited together. They do not nest. */
+/**
+ * Marks code in a suggestion that the user has to confirm or replace. Tab stops with the same text are edited together, and cannot be
+ * nested.
+ */
 export const tabStop = (code: string): string => tabStopStart + code + tabStopEnd;
 
 /** A suggestion that is ready to apply. */

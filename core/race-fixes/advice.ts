@@ -10,7 +10,7 @@ import type { Scene } from './scene';
 
 const quotedList = (names: readonly string[]): string => joinWithAnd([...new Set(names)].map((name) => `\`${name}\``));
 
-/** The advice avoids the kinds of edit in `ruledOut`. A failure without evidence gets general advice. */
+/** Returns advice on fixing a race, avoiding the kinds of edit in `ruledOut`. Without evidence, the advice is generic. */
 export function raceAdviceOf(evidence: Evidence | undefined, ruledOut: readonly CandidateKind[] = []): string {
   if (ruledOut.includes(evidence?.isCrash ? 'transaction' : 'row-lock'))
     return 'The usual edit was not proven here. Start from the reason given for it.';

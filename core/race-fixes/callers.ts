@@ -9,7 +9,7 @@ import { type ExprInFile, referencesTo } from '../rules/race/analysis/row-histor
 import { isTransactionHelper } from './effects';
 import { fileAt, type Scene } from './scene';
 
-/** The calls and captures of a function, as expressions of the scene's files. */
+/** Returns the calls and captures of a function, each with its file as returned by `fileAt`. */
 export const callsOf = (scene: Scene, home: FileFacts, def: FunctionDef): readonly ExprInFile[] =>
   referencesTo(scene.project.code, home, def).map(([e, found]) => {
     const file = fileAt(scene, found.path) ?? found;

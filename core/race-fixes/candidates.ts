@@ -38,8 +38,8 @@ export function candidatesOf(
 }
 
 /**
- * Returns all drafts for the races. A conditional update protects only one row, so it is also combined with a lock on another row that the
- * calls change.
+ * Returns all drafts for the races. A conditional update protects only one row, so each is also combined with a row lock on another table
+ * that the calls change, if there is one.
  */
 function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
   const [locks, conditionals] = [rowLocks(scene, races), conditionalUpdates(scene, races)];

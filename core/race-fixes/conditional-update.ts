@@ -21,7 +21,9 @@ interface ConditionalUpdate {
   readonly write: Write;
   readonly table: string;
   readonly column: string;
-  /** Whether callers get the same outcomes as with a row lock, which would need a new transaction. */
+  /**
+   * Whether callers are expected to get the same outcomes as with a row lock. If so, this edit is preferred, as it needs no transaction.
+   */
   readonly equalsLock: boolean;
 }
 

@@ -11,7 +11,7 @@ export const otherCallOf = (call: ObservedCall, { calls }: Evidence): ObservedCa
 
 export const stepsAfter = (step: ObservedStep, { steps }: ObservedCall): readonly ObservedStep[] => steps.slice(steps.indexOf(step) + 1);
 
-/** The reads of tables that the other call writes, if the call goes on to write. */
+/** Returns the call's possibly stale reads: they are followed by a write of its own, and are on a table that the other call writes. */
 export function staleReadsOf(call: ObservedCall, evidence: Evidence): readonly ObservedStep[] {
   const { steps } = otherCallOf(call, evidence);
   const isOvertaken = ({ tables }: ObservedStep) => tables.some((table) => steps.some((step) => writesTo(step, table)));
@@ -46,7 +46,7 @@ export function lockTargetsOf(evidence: Evidence): readonly string[] {
     const [table = ''] = read.tables;
     const writes = otherCallOf(call, evidence).steps.filter((step) => writesTo(step, table));
     const isOnlyInserted = writes.length > 0 && writes.every(({ does }) => does === 'insert');
-    // If the call also loads a row of this table by key, its other queries on the table are about that row's siblings.
+    // If the call also loads a row of this table by key, assume that its other queries on the table are about that row's siblings.
     const hasRow = call.steps.some((step) => step.tables[0] === table && isRead(step) && isByKey(step, evidence));
     const parents = parentsOf(read, evidence);
     if (isOnlyInserted || (hasRow && !isByKey(read, evidence)))
@@ -87,8 +87,8 @@ export function insertsChildBeforeRead(call: ObservedCall, table: string, eviden
 }
 
 /**
- * Whether the call only inserts a child of the row that the other call deletes. The foreign key makes that insert wait for the other call's
- * lock.
+ * Whether the call inserts into a child table of `table` without writing `table`, while the other call deletes from `table`. The foreign
+ * key then makes the insert wait for the other call's lock.
  */
 export const waitsByForeignKey = (call: ObservedCall, table: string, evidence: Evidence): boolean =>
   call.steps.some((step) => insertsChild(step, table, evidence)) &&
@@ -102,7 +102,7 @@ export interface DuplicateInsert {
   readonly table: string;
 }
 
-/** The reads that looked for a row, found none, and were followed by its insert in both calls. */
+/** Finds check-then-insert races: a read found no matching row, and then both calls inserted one. */
 export function duplicateInsertsOf(evidence: Evidence): readonly DuplicateInsert[] {
   return allStaleReads(evidence).flatMap(({ call, read }) => {
     const [table = ''] = read.tables;

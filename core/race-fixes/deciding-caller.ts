@@ -40,7 +40,10 @@ function callersOf(scene: Scene, seen: ObservedCall): readonly (CallPathLink & {
   });
 }
 
-/** Only steps of a `with` count: there an error of the call is known to skip the rest. */
+/**
+ * Whether earlier steps of the enclosing `with` use the row at argument `index` and write to the database, outside any transaction. Only
+ * `with` is considered, because there an error is known to skip the remaining steps.
+ */
 function checksAndWritesFirst(scene: Scene, file: FileFacts, call: Call, index: number): boolean {
   const row = bindingOf(file, call.args[index]);
   const [around, own] = [...ancestorPairsOf(file, call)].find(([above]) => above.kind === 'with') ?? [];

@@ -14,10 +14,10 @@ export interface FileEdit extends TextEdit {
 export interface Draft extends Omit<Candidate, 'files' | 'afterDeadlock'> {
   readonly afterDeadlock?: Draft | undefined;
   readonly edits: readonly FileEdit[];
-  /** The tables whose rows it locks or updates conditionally. */
+  /** The tables whose rows the draft locks or updates conditionally. */
   readonly tables?: readonly string[];
   readonly created?: { readonly path: string; readonly text: string };
-  /** The sum of its `costs`. The cheapest draft is tried first. */
+  /** The sum of the draft's `draftCosts`. The cheapest draft is tried first. */
   readonly cost: number;
 }
 
@@ -25,14 +25,14 @@ export interface Draft extends Omit<Candidate, 'files' | 'afterDeadlock'> {
 export const costs = {
   /** A unique index is the only fix that also protects code which the race did not run. */
   index: 0,
-  /** A conditional update, where the second call is rejected in a serial run too. */
+  /** A conditional update that adds no new failure: the second call is rejected in a serial run too. */
   lockFree: 0.5,
   lock: 1,
   /** An index rejects very long values, which a lock would allow. */
   longValues: 2,
   /** A conditional update that gives the losing call an error which is new to its callers. */
   conditional: 2,
-  /** Added once for each likelier choice of the table to lock. */
+  /** Added for each likelier choice of the table to lock, and twice for an index that does not cover the blamed read. */
   laterGuess: 1.5,
   /** Only one of the two calls is edited. */
   partial: 2,
@@ -51,7 +51,7 @@ export function distinctBy<Item>(items: readonly Item[], keyOf: (item: Item) => 
   return [...new Map(items.map((item) => [keyOf(item), item])).values()];
 }
 
-/** The name of a private function, and the edit that adds it unless an earlier edit has. */
+/** Returns the name of the private function that `define` generates, and the edit that adds it unless the module already has it. */
 export function ensurePrivateFunction(file: FileFacts, near: Expr, wanted: string, define: (name: string) => string): Callable {
   const compact = (code: string) => code.replace(/^[ \t]*#.*/gm, '').replace(/\s/g, '');
   const module = moduleOf(file, near);

@@ -13,8 +13,8 @@ export function locksAlready(frame: Frame, table: string): boolean {
 }
 
 /**
- * Whether `read` runs in a transaction that has locked a row of `table`. The transaction may have been seen in the run, or added by an edit
- * since.
+ * Whether `read` runs in a transaction, and the source locks a row of `table` in or before it. The transaction may have been observed in
+ * the run, or added by an edit since.
  */
 export function readsUnderLock(trace: Trace, read: ObservedStep, table: string): boolean {
   const { scene, pathTo } = trace;

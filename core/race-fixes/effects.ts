@@ -24,7 +24,10 @@ export function transactionAround(file: FileFacts, e: Expr): { readonly call: Ca
 
 export const opensTransaction = (path: CallPath): boolean => path.some(({ file, call }) => transactionAround(file, call));
 
-/** Returns the first operation if all of them run in one `Ecto.Multi`. A lock taken in that step lasts until the commit. */
+/**
+ * Returns the first operation inside an `Ecto.Multi` step, if all operations are in such steps or are the call that runs the transaction. A
+ * lock taken in that step lasts until the commit.
+ */
 export function firstInMulti(file: FileFacts, operations: readonly Expr[]): Expr | undefined {
   const isMulti = (e: Expr | undefined) => e?.kind === 'call' && e.module === 'Ecto.Multi';
   const inSteps = operations.filter((e) =>
@@ -43,7 +46,10 @@ export const isTransactionHelper = (name: string): boolean => Object.values<stri
 
 const maxCallDepth = 4;
 
-/** Whether an expression has an effect that is outside of any transaction so far. `seen` are the calls that had one in the run. */
+/**
+ * Whether `e` or a function that it calls has a side effect that is not already in a transaction. `seen` are the calls that were observed
+ * to have one during the race.
+ */
 export function hasEffect(scene: Scene, file: FileFacts, e: Expr, seen: readonly Expr[], hops = maxCallDepth): boolean {
   return [...descendants(e)].some((call) => {
     if ((call.kind !== 'call' && call.kind !== 'capture') || transactionAround(file, call)) return false;

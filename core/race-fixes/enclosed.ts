@@ -40,7 +40,10 @@ const writeCallPattern =
 const codeWithoutWhitespace = (file: FileFacts, e: Expr): string => textOf(file, e.range).replace(/\s/g, '');
 const clausesIn = (file: FileFacts | undefined): readonly FunctionClause[] => [...new Set(file?.owners.values())];
 
-/** `former` is the project before the edit, and `scene` after it. The returned sites are in the edited files. */
+/**
+ * Classifies the code that a candidate newly puts into a transaction or under a lock. `former` is the project before the edit, and `scene`
+ * after it. The returned sites refer to `scene`, and may be in called functions in other files.
+ */
 export function enclosedRisksOf(former: Scene, files: readonly CandidateFile[], scene: Scene): EnclosedRisks {
   const homes = new Map<Expr, FileFacts>();
   const fileOf = (e: Expr) => homes.get(e) as FileFacts;
@@ -100,7 +103,10 @@ export function enclosedRisksOf(former: Scene, files: readonly CandidateFile[], 
   return { acting: sites(acting.filter(isWritten)), aborting: sites(aborting), undoing: sites(undoing), slow: sites(slow) };
 }
 
-/** The function clauses that an edit changes. `held` runs in a transaction or after a lock, and `moved` had no transaction before. */
+/**
+ * Returns the function clauses that an edit changes. `held` lists a clause's expressions inside a transaction, or all of them if it only
+ * takes a lock. `moved` lists those that are newly inside a transaction.
+ */
 function changedClausesIn(before: FileFacts | undefined, file: FileFacts | undefined) {
   if (!before || !file) return [];
   const missingIn = (other: FileFacts, own: FileFacts) => {

@@ -48,7 +48,7 @@ export type Lock =
       readonly isList: boolean;
       readonly narrowing: readonly { readonly column: string; readonly key: RowKey }[];
     }
-  /** A callee takes the lock, and has its own `Guard`. */
+  /** A callee takes the lock, and has its own `LockGuard`. */
   | { readonly by: 'callee' }
   /** An advisory lock, for when there is no row to lock. */
   | { readonly by: 'name'; readonly table: string; readonly key: RowKey | undefined };
@@ -59,7 +59,7 @@ export interface Guard extends Frame {
   readonly lock: Lock;
   /** The expressions of that function that must run under the lock. */
   readonly operations: readonly Expr[];
-  /** Every caller of that function has a transaction open. */
+  /** Whether a caller on the observed path opens a transaction, or will after the edit. */
   readonly isInTransaction: boolean;
   readonly spansLoop: boolean;
   /** The tables that are read under the lock. */
@@ -80,7 +80,7 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
 const isContended = ({ other }: Trace, step: ObservedStep): boolean =>
   isWrite(step) && other.steps.some((each) => isRead(each) && each.tables.includes(step.tables[0] ?? ''));
 
-/** Whether the step reads `table`, or filters on a foreign key to it. With `noTable`, every read counts. */
+/** Whether the step reads `table`, or filters on a foreign key to it. With `advisoryLockTarget`, every read counts. */
 const isRelatedRead = ({ evidence }: Trace, read: ObservedStep, table: string): boolean =>
   table === noTable || read.tables[0] === table || keyConditionsOf(read).some((each) => parentTableOf(each, evidence) === table);
 
@@ -132,7 +132,10 @@ interface LockSite extends Frame {
   readonly ownReads: readonly ObservedStep[];
 }
 
-/** Places the lock in the outermost function that checks stale data, or else in its nearest caller that can identify the row. */
+/**
+ * Places the lock in the innermost function that encloses all stale reads and checks, or else in its nearest caller that can identify the
+ * row.
+ */
 function guardOf(sites: readonly LockSite[]): Guard | undefined {
   const deepest = sites.find(checksRowBeforeWrite)?.at ?? sites.length;
   const enclosing = sites.filter((site) => site.at <= deepest && site.covered.every((read) => runsWithin(site, read)));

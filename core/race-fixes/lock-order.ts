@@ -19,7 +19,10 @@ export interface LoopKeys {
   readonly keys: string;
 }
 
-/** Returns undefined if the guard locks one row at a time, and `unknown` if the keys cannot be computed before the loop. */
+/**
+ * Returns the keys of the rows that a loop locks within one transaction. Undefined if no loop accumulates locks on different rows, and
+ * `unknown` if the keys cannot be computed before the loop.
+ */
 export function loopKeysOf(guard: Guard): LoopKeys | 'unknown' | undefined {
   const { path, at, lock, operations } = guard;
   if (lock.by === 'callee' || lock.by === 'name') return undefined;

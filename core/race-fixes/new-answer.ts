@@ -1,4 +1,4 @@
-/** Follows an error that an edit adds up through the project's callers, to see whether each has a clause for it. */
+/** Checks that the project's callers handle an `{:error, changeset}` that an edit introduces. */
 
 import { usesOfPattern } from '../analysis/values/bindings';
 import { clausesOf } from '../analysis/values/data-flow';
@@ -18,7 +18,7 @@ const changeset: Shape = { kind: 'map', name: 'Changeset' };
 const multiErrorShape: Shape = ['error', undefined, changeset, undefined];
 const hasChangeset = (shape: Shape): boolean => shape === changeset || (isTuple(shape) && shape.some(hasChangeset));
 
-/** A changeset implements neither `String.Chars` nor a JSON or HTML encoder. */
+/** Whether `e` converts a value to text, which raises for a changeset: it has no `String.Chars`, JSON or HTML implementation. */
 const convertsToText = (e: Expr | undefined): boolean =>
   e?.kind === 'string' || (e?.kind === 'call' && /^(?:to_string|put_flash|text|json|send_resp|encode!|raise)$/.test(e.name));
 
@@ -51,7 +51,9 @@ export function callersHandleChangesetError(scene: Scene, [write, home]: ExprInF
     return shape === changeset && !convertsToText([...ancestorsOf(file, e)].find(({ kind }) => !isOneOf(kind, 'pair', 'map', 'list')));
   }
 
-  /** Whether the first clause that is sure to match handles the error. Undefined if there is no such clause. */
+  /**
+   * Whether the error is handled by the first matching clause that has no guard, pin or field test. Undefined if there is no such clause.
+   */
   function byClauses(
     file: FileFacts,
     clauses: readonly Pick<Clause, 'patterns' | 'guard'>[],

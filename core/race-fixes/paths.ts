@@ -37,7 +37,7 @@ export function pathOf(scene: Scene, call: ObservedCall, step: ObservedStep): Ca
       inSteps[repeatIndexOf(step, call) % inSteps.length] ??
       (next && shortestCallPath(scene, file, [...calls, ...calls.flatMap((e) => [...descendants(e)])], next, maxTailCalls));
     const own = calls.find(isRepo) ?? calls.find((e) => !definitionCalled(scene, e)) ?? (calls[0] as Call);
-    // A closure is on the stack as the function that it is written in.
+    // A closure's stack frame maps to the clause that defines it, which may already be on the path. If so, cut the path back to there.
     const earlier = path.findIndex((link) => link.clause === clause);
     if (earlier >= 0) path.length = earlier;
     path.push(...(onward ?? [{ file, clause, call: own }]));

@@ -58,7 +58,7 @@ export function resultKindsOf(
   }
 }
 
-/** For a variable bound by a `case` clause, returns the result kinds that earlier clauses have already matched. */
+/** For a variable bound by a `case` clause, returns `ok` for each earlier clause that matches every `{:ok, _}`. */
 function matchedEarlier(file: FileFacts, variable: Expr): readonly ResultKind[] {
   const clause = bindingOf(file, variable)?.clause;
   const around = clause && parentOf(file, clause);

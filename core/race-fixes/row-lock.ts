@@ -323,7 +323,7 @@ function placeLock(
   return { prelude: [], edits: [insertAt(step.range.end, prelude.map((code) => indented(`\n${code.trimEnd()}`, column)).join(''))] };
 }
 
-/** Whether the row comes from a plain `row = get(id)`, with no branch or field access since that would rule out `nil`. */
+/** Whether the row may be `nil`: it is bound by a plain `row = get(id)`, and no later branch or field access rules that out. */
 function mayBeNil(file: FileFacts, row: Binding, [first]: readonly Expr[]): boolean {
   const { at, source } = row;
   const [use] = usesOf(file, row);
@@ -336,7 +336,8 @@ function mayBeNil(file: FileFacts, row: Binding, [first]: readonly Expr[]): bool
 }
 
 /**
- * Whether the lock must be skipped for a `nil` key, on which Ecto raises. Only an unconditional query proves that callers never pass `nil`.
+ * Whether the lock needs a `nil` check on its key, since Ecto raises on a `nil` key. True if the original query may be skipped, or the key
+ * is an optional value or a field other than `id`.
  */
 function needsNilTest(guard: Guard, key: RowKey, statements: readonly Expr[]): boolean {
   const { call, pathTo } = guard.trace;

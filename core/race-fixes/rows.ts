@@ -53,7 +53,7 @@ export function isPreload({ call, pathTo }: Trace, read: ObservedStep): boolean 
   return call.steps.find((step) => pathTo(step).at(-1)?.call === query)?.tables[0] !== read.tables[0];
 }
 
-/** The private function with which an edit reloads a row. */
+/** Returns the name of the private helper that an edit adds to reload a row. */
 export const reloadFunctionOf = (scene: Scene): string => (scene.isSqlite ? 'reload_row!' : 'lock_row!');
 
 export function structOf(pattern: Expr | undefined): Alias | undefined {
@@ -163,7 +163,10 @@ export function keyOf({ evidence, pathTo }: Trace, read: ObservedStep, { table, 
 export const literalOf = (trace: Trace, read: ObservedStep, condition: KeyCondition): Expr | undefined =>
   [...trace.pathTo(read).keys()].flatMap((at) => keyOf(trace, read, condition, at)?.root ?? []).find(isLiteral);
 
-/** Whether a read bounds a range from both sides, and has no key that confines it to some of the rows. */
+/**
+ * Whether a read looks like an overlap check across the whole table: it has several column tests other than equality, and its equality
+ * tests all use literals.
+ */
 export function comparesOnlyRanges(trace: Trace, read: ObservedStep): boolean {
   const bounds = read.conditions?.filter(({ test }) => test === 'other') ?? [];
   const isFixed = (condition: KeyCondition) => literalOf(trace, read, condition);

@@ -67,7 +67,7 @@ export function aliasedModuleName(file: FileFacts, near: Expr, module: string): 
   return alias ? alias[0] + module.slice(alias[1].length) : module;
 }
 
-/** The writable Repo that the call names; else the only one that the file, or the project, has. */
+/** Returns the writable Repo that the call names. Falls back to the file's only writable Repo, and then to the project's. */
 export function repoOf(scene: Scene, file: FileFacts, call: Expr): string | undefined {
   const named = (all: readonly Expr[]) => all.flatMap((e) => (e.kind === 'call' && isRepo(e) && !isReadOnly(scene, e) && e.module) || []);
   const sole = (names: readonly string[]) => (new Set(names).size === 1 ? names[0] : undefined);
@@ -84,7 +84,7 @@ const reposIn = ({ modules }: FileFacts) =>
 const isReadOnly = (scene: Scene, { module }: Call | Capture): boolean =>
   reposOf(scene).some((repo) => repo.isReadOnly && repo.name === module);
 
-/** Whether a query goes to a `read_only` Repo, or to one that the Repo picks, as in `Repo.replica().all(…)`. */
+/** Whether a query goes to a `read_only` Repo, or to a dynamically chosen one, as in `Repo.replica().all(…)`. */
 export const isOnReplica = (scene: Scene, file: FileFacts, call: Call | Capture): boolean =>
   isReadOnly(scene, call) ||
   [call, parentOf(file, call)].some((e) => e?.kind === 'call' && e.receiver?.kind === 'call' && isRepo(e.receiver));

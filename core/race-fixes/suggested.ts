@@ -1,6 +1,6 @@
 /**
- * Turns lint fixes and suggestions on the lines of a race into candidates: an atomic increment, `:ets.update_counter`, a single request to
- * a server.
+ * Collects the lint fixes and suggestions at the source lines involved in a race, as candidate fixes for it. Examples are an atomic
+ * increment, `:ets.update_counter` and a single request to a server.
  */
 import { groupBy } from '../elixir/facts';
 import { raceShapesByRule } from '../lint/race-shapes';
@@ -11,7 +11,10 @@ import type { LintedFile } from '../workspace/linting';
 import { prepareAllSuggestions } from '../workspace/suggestions';
 import type { Candidate, CandidateFile } from './candidate';
 
-/** `lines` are 1-based. Edits with tab stops are skipped, since a person has to fill them in. */
+/**
+ * Returns the candidates from findings that cover one of the 1-based `lines`. Skips edits outside `.ex` files, and edits with tab stops,
+ * which a person has to fill in.
+ */
 export function lintCandidatesAt(
   linted: LintedFile,
   lines: readonly number[],

@@ -31,7 +31,7 @@ export interface TransactionContext {
   readonly keepsFailedWrites: boolean;
 }
 
-/** All frames must belong to one function. Returns undefined if its Repo is unknown. */
+/** Builds the context for the function that all `frames` belong to. Returns undefined if its Repo is unknown. */
 export function transactionContextOf(frames: readonly Frame[]): TransactionContext | undefined {
   const { trace, path, file, call } = frames[0] as Frame;
   const { scene } = trace;
@@ -48,7 +48,7 @@ interface TransactionPlan extends TransactionContext {
   readonly prelude: readonly string[];
   /** Edits to apply inside the enclosed statements. */
   readonly edits: readonly TextEdit[];
-  /** Whoever calls the function has a transaction open. */
+  /** Whether the function will already run in a caller's transaction, so that it needs no new one. */
   readonly isInTransaction: boolean;
 }
 

@@ -117,7 +117,10 @@ function breaksOtherWriter(scene: Scene, raced: readonly Write[], index: Index):
   );
 }
 
-/** A column that the code compares with a literal makes the index partial. */
+/**
+ * Plans the unique index for a duplicate insert, or returns undefined if none fits, as when the code seems to allow duplicates. A column
+ * that is compared with a literal makes the index partial.
+ */
 function indexFor(trace: Trace, { read, insert, table }: DuplicateInsert): Index | undefined {
   const path = trace.pathTo(read);
   const isList = /^(?:all|all_by|stream|preload)$/.test(path.at(-1)?.call.name ?? '') || isPreload(trace, read);
@@ -279,7 +282,10 @@ function constraintFunctionAt(file: FileFacts, near: Expr): string {
   return `${isImported ? '' : `${aliasedModuleName(file, near, 'Ecto.Changeset')}.`}unique_constraint`;
 }
 
-/** Creates the index's migration in the folder of one that mentions the table, with a version after all existing ones. */
+/**
+ * Creates the index's migration, with a version after all existing ones. Prefers the folder of a migration that mentions the table. Returns
+ * undefined if the project has no migrations.
+ */
 function migrationOf({ project, paths, now }: Scene, { table, columns, where, name }: Index): Draft['created'] {
   const migrations = paths.flatMap((path) => {
     const [, folder, version] = /^(.*migrations\/)(\d+)_[^/]+\.exs$/.exec(path) ?? [];

@@ -15,7 +15,10 @@ import { resultKindsOf } from './results';
 import { structOf } from './rows';
 import { type TransactionContext, type TransactionEdits, transactionCode } from './transaction';
 
-/** `preludeFor` gets the names of the parameters at `indexes`. */
+/**
+ * Returns the edits that add the wrapper. `preludeFor` gets the names of the parameters at `indexes`, and returns the statements that
+ * reload them.
+ */
 export function wrapClauses(
   setting: TransactionContext,
   def: FunctionDef,

@@ -1,4 +1,4 @@
-/** The call that hands a changeset to the Repo, and its options. */
+/** Finds the call that passes a changeset to the Repo, and adds options to that call. */
 
 import { schemaOf } from '../analysis/stores/queries';
 import { definitionOf } from '../analysis/values/data-flow';

@@ -1,4 +1,7 @@
-/** A short, stable name for a text: its 32-bit FNV-1a hash as eight hexadecimal digits. Knowledge bases store it. */
+/**
+ * Returns a 32-bit FNV-1a hash of the text's code points, as eight hexadecimal digits. It must stay stable, because knowledge bases store
+ * it.
+ */
 export function checksum(text: string): string {
   let hash = 0x811c9dc5;
   for (const char of text) hash = Math.imul(hash ^ (char.codePointAt(0) ?? 0), 0x01000193) >>> 0;

@@ -19,7 +19,10 @@ type Segments = readonly (string | number)[];
 /** A parsed value, with a lookup for source offsets. */
 export interface ParsedData {
   readonly value: unknown;
-  /** Returns the offset of the value at a path such as `steps[2].node`, or of its nearest existing ancestor. `''` is the root. */
+  /**
+   * Returns the offset of the entry at a path such as `steps[2].node` (for an object member, of its key), or of its nearest existing
+   * ancestor. `''` is the root.
+   */
   offsetOf(path: string): number;
 }
 
@@ -31,7 +34,7 @@ export interface DataError {
 
 interface ParsedDocument {
   readonly value: unknown;
-  /** Returns the offset of the value at a path, or undefined if it does not exist. */
+  /** Returns the offset of the entry at a path (for an object member, of its key), or undefined if it does not exist. */
   offsetOf(segments: Segments): number | undefined;
 }
 
@@ -94,7 +97,7 @@ function segmentsOf(errorPath: string): Segments {
   return [...errorPath.matchAll(/\[(\d+)\]|[^.[\]]+/g)].map((match) => (match[1] === undefined ? match[0] : Number(match[1])));
 }
 
-/** Returns the offset of the value at a path, or of its nearest existing ancestor. */
+/** Returns the offset of the entry at a path, or of its nearest existing ancestor. */
 function nearestOffset({ offsetOf }: ParsedDocument, segments: Segments): number {
   for (let length = segments.length; length > 0; length--) {
     const offset = offsetOf(segments.slice(0, length));

@@ -1,4 +1,4 @@
-/** Bytes → text and back. Every file is decoded here, whatever its format and whichever host reads it. */
+/** Detects a file's encoding (UTF-8 or UTF-16), and converts between bytes and text. Works in Node and in browsers. */
 
 /** `-bom`: the file starts with a byte order mark. */
 export type Encoding = 'utf-8' | 'utf-8-bom' | 'utf-16le' | 'utf-16le-bom' | 'utf-16be' | 'utf-16be-bom';

@@ -169,8 +169,8 @@ function repeated(step: MatchStep): MatchStep {
 }
 
 /**
- * Implements `!(…)`: matches text within one path segment that does not start with a match of `step`, or with `whole`, that is not exactly
- * such a match. Must be called with a single start offset.
+ * Implements `!(…)`: matches text within one path segment, unless `step` matches at its start. With `whole`, rejects only text that `step`
+ * matches entirely. Must be called with a single start offset.
  */
 function except(step: MatchStep, whole: boolean): MatchStep {
   return (start, subject) => {

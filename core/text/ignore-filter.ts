@@ -3,8 +3,8 @@
 export const ignoreFilter = 'test_ignore_filters: [&String.ends_with?(&1, [".race.exs", ".drill.exs"])]';
 
 /**
- * Returns advice to add `ignoreFilter` to `mix.exs`, shown after saving a race or drill file. Undefined if the files are already ignored,
- * or at an umbrella's root, whose `test` directory `mix test` does not read.
+ * Returns advice to add `testIgnoreFiltersOption` to `mix.exs`, shown after saving a race or drill file. Undefined if `mix.exs` already
+ * mentions such files, or at an umbrella's root, whose `test` directory `mix test` does not read.
  */
 export function ignoreFilterAdviceFor(mixExs: string, kind: 'race' | 'drill'): string | undefined {
   const isIgnored = (kind === 'race' ? /\.race\\?\./ : /\.drill\\?\./).test(mixExs);

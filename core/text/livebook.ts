@@ -8,7 +8,7 @@ const fenceLine = /^([ \t]*)(`{3,}|~{3,})/;
 const displayOnlyAnnotation = /^<!--\s*livebook:.*"(?:force_markdown|output)"\s*:\s*true/;
 const listItem = /^(?:[-*+]|\d+[.)])[ \t]/;
 
-/** The code of the cells that Livebook runs as Elixir: whole lines, without the fences. */
+/** Returns the ranges of the cells that Livebook runs as Elixir: whole lines, without the fences. */
 export function elixirCells(text: string): readonly Range[] {
   const cells: Range[] = [];
   let open: { readonly fence: string; readonly indent: number; readonly start: number; readonly isCell: boolean } | undefined;

@@ -26,7 +26,7 @@ export function codeSpan(text: string): string {
   return text === '' ? '' : `${fence}${space}${text.replace(/[\r\n]+/g, ' ')}${space}${fence}`;
 }
 
-/** A table; pipes and line ends in cells are escaped. Empty without rows. */
+/** Returns the lines of a table, or none if there are no rows. In cells, pipes are escaped and line breaks become spaces. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
   if (rows.length === 0) return [];
   const line = (cells: readonly string[]) => `| ${cells.map(cell).join(' | ')} |`;

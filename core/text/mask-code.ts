@@ -4,7 +4,10 @@ import { mask, maskElixir, secretPlaceholder, secretWord } from './mask';
 const secretName = new RegExp(String.raw`(?:${secretWord}|salt|(?:signing|encryption)_key)\w*`, 'i');
 const literalPattern = /"(?:[^"\\]|\\.)*"?|(?<!\w)'[^']*'?|~[a-z](?:\([^)]*\)?|[[{<|/'].*)|(?<![\w:]):\w+(?![\w.])/gi;
 
-/** Masks the literals from a secret's name to the end of its statement. Outside Elixir values need no quotes, so all of that is masked. */
+/**
+ * Masks the literals between a secret's name and the end of its statement. In non-Elixir files, where values need no quotes, all text in
+ * that span is masked.
+ */
 export function maskCode(lines: readonly string[], isElixir: boolean): readonly string[] {
   let statement: { readonly indentation: number; readonly isCookie: boolean } | undefined;
   /** The delimiter that closes a secret heredoc or a PEM block. */
@@ -13,7 +16,7 @@ export function maskCode(lines: readonly string[], isElixir: boolean): readonly 
   function maskFrom(line: string, start: number, isCookie: boolean): string {
     if (!isElixir) return start < line.length ? `${line.slice(0, start)} ${secretPlaceholder}` : line;
     if (line.trimEnd().endsWith('"""')) closing = '"""';
-    // A cookie is the one secret that is written as an atom.
+    // Mask atoms only for a cookie, since other secrets are normally strings.
     return line.replace(literalPattern, (text, at: number) =>
       at >= start && (isCookie || !text.startsWith(':')) ? `"${secretPlaceholder}"` : text,
     );

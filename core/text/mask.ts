@@ -5,7 +5,10 @@ export const secretPlaceholder = '***';
 export const secretWord = '(?:cookie|passw(?:or)?d|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private)[_-]?key)';
 const valuePattern = String.raw`(?:(?:~c|:|<<|\\)?(?:"[^"]{0,4096}"?|'[^']{0,4096}'?)|(?:(?:Bearer|Basic) )?[^\s,;&)\]}"']{1,4096})`;
 
-/** Words that also name harmless things, as in `auth: true`, so only a quoted value counts. */
+/**
+ * Matches words that also name harmless settings, as in `auth: true`. Their value is masked only if it is quoted or has the form
+ * `=user:password`.
+ */
 const loginWord = '(?<![a-z])(?:(?:basic|proxy|o)?auth|user_?info|pass|salt)';
 const quotedStringPattern = String.raw`(?:~c)?(?:"(?:[^"\\]|\\.){0,4096}"?|'[^']{0,4096}'?)`;
 const stringListPattern = String.raw`${quotedStringPattern}(?:,\s{0,8}${quotedStringPattern}){0,3}`;

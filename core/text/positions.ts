@@ -8,7 +8,7 @@ export interface Range {
   readonly text?: string | undefined;
   /** For inlined code: the range of its definition, if that is in the same file. In a `Wrapper` it is relative to the start of the body. */
   readonly origin?: Range | undefined;
-  /** For an argument of an inlined wrapper of the same file, where the wrapper uses the parameter. */
+  /** For an argument of an inlined wrapper that is defined in the same file: the range at which the wrapper uses that parameter. */
   readonly usedAt?: Range | undefined;
 }
 

@@ -1,6 +1,6 @@
 /** Display names for the two calls of a race. */
 
-/** In a crash, call `b` is the retry of call `a`. */
+/** Returns a call's display name. In a crash test (`isRetry`), call `b` is the retry of call `a`. */
 export function callName(side: 'a' | 'b', isRetry: boolean | undefined): string {
   if (!isRetry) return `call ${side}`;
   return side === 'a' ? 'first run' : 'retry';

@@ -1,4 +1,4 @@
-/** SVG helpers for the diagrams of the simulator and of drills. All text is escaped. */
+/** SVG helpers for the diagrams of the simulator and of drills. Text content and tooltips are escaped; attribute values are not. */
 
 /** Pixels, or a percentage. */
 type Coordinate = number | string;

@@ -19,7 +19,7 @@ export interface YamlTree {
 /** Aliases can make a small file arbitrarily large, so reading stops after this many entries and items. */
 const stepLimit = 1_000_000;
 
-/** Calls `read` for each valid document. Returns the first syntax error or exceeded limit. */
+/** Calls `read` for each document that the YAML parser accepts. Returns the first syntax error or exceeded limit. */
 export function readDocuments(text: string, read: (tree: YamlTree) => void): ReadProblem | undefined {
   let first: ReadProblem | undefined;
   let steps = 0;
@@ -43,7 +43,7 @@ export function readDocuments(text: string, read: (tree: YamlTree) => void): Rea
 
 const tooManyEntries: ReadProblem = { kind: 'limit', at: 0, cause: 'aliases expand to more than the limit of 1,000,000 entries' };
 
-/** The node of each alias, and the first error of the document. */
+/** Returns the node that each alias refers to, and the document's first error. */
 function resolveAliasesAndValidate(document: Document): {
   readonly targets: ReadonlyMap<Alias, Node>;
   readonly error: ReadProblem | undefined;

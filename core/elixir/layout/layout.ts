@@ -1,6 +1,6 @@
 /**
- * Lays out edited code as `mix format` would, without running Elixir. It only breaks lines and separates blocks, and only where an edit changed
- * something. `test/elixir/layout.test.ts` compares it with the real formatter.
+ * Approximates `mix format` on edited code, without running Elixir. Breaks and joins lines, adjusts blank lines and expands `do:` to `do …
+ * end`, in and around the edited lines. `test/elixir/layout.test.ts` compares the result with the real formatter.
  */
 
 import { applyEdits, type Range, type TextEdit } from '../../text/positions';
@@ -26,7 +26,7 @@ export interface Layout {
   parses(text: string): boolean;
 }
 
-/** Each step breaks one construct, and real edits need a few. */
+/** The most formatting steps per draft. Each step reformats one construct, and real edits need only a few. */
 const maxSteps = 60;
 
 export async function loadLayout(): Promise<Layout> {

@@ -99,7 +99,7 @@ function breakNode(line: LongLine, node: SyntaxNode, nesting: number): LayoutSte
   }
 }
 
-/** Whether a value may stay on the line and break inside, as a list, map or `fn` does where its opening fits. */
+/** Whether a value can start on this line and wrap internally: a heredoc, or a non-empty list, map or `fn` whose opener fits. */
 function opensOnLine(line: LongLine, value: SyntaxNode): boolean {
   const { page } = line;
   if (value.kind === 'string' || value.kind === 'sigil') return isHeredoc(page, value);
@@ -152,7 +152,7 @@ function breakBareCall(line: LongLine, { kids: [, args] }: SyntaxNode, nesting: 
   if (args?.kind !== 'arguments' || hasParentheses(page, args) || !isOnLine(line, args.start)) return undefined;
   const last = args.kids.at(-1);
   if (!last || !isOnLine(line, last.start) || args.kids.length < 2) return undefined;
-  // After a generator the keywords line up with it.
+  // In a call with a generator (`<-`), the keywords align with the first argument.
   const column = args.kids.some((arg) => operatorOf(page, arg) === '<-') ? columnOf(page, args.start) : nesting + 2;
   if (last.kind === 'keywords') return last.kids.flatMap((pair) => moveToNewLine(page, pair, column));
   if (opensOnLine(line, last)) return undefined;

@@ -67,7 +67,7 @@ export function splitSections(
   return { args, blocks, options };
 }
 
-/** `else: (_ -> x)` is a block of clauses. */
+/** Unwraps parenthesized clauses, as in `else: (_ -> x)`. Any other node is returned as the only item. */
 function clausesIn(node: SyntaxNode): readonly SyntaxNode[] {
   if (node.kind !== 'block') return [node];
   const inside = node.kids;

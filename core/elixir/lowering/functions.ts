@@ -1,4 +1,4 @@
-/** Definitions of functions and macros. */
+/** Lowers definitions of functions and macros. */
 
 import type { Range } from '../../text/positions';
 import type { FunctionClause, FunctionDef } from '../facts';

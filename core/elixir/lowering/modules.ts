@@ -47,7 +47,7 @@ export function lowerScript(ir: IrBuilder, root: SyntaxNode): Expr {
   return ir.add({ kind: 'block', body, range, id: ir.exprs.length });
 }
 
-/** Lowers `quote` to an opaque node. Its contents are lowered only when a `use` is being expanded. */
+/** Lowers `quote` to an opaque node. Its contents are lowered, as a module body, only if it belongs to the `use` being expanded. */
 export function lowerQuote(ir: IrBuilder, { node, range, doNode }: CallSyntax, scope: Scope): Expr {
   const { quotes, user } = ir.expanding;
   if (doNode && user !== undefined && quotes?.has(range.start))
@@ -118,7 +118,7 @@ function moduleFullNames(
   return [scope.module ? `${scope.module}.${written}` : expandAlias(scope, written)];
 }
 
-/** Names and arities that the statements of a module define, also inside `if` and other blocks. */
+/** Adds the names and arities of a module's functions to `locals`, including those inside the `do` section of an `if` or other macro. */
 function collectLocals(ir: IrBuilder, nodes: readonly SyntaxNode[], locals: Map<string, Set<number>>): void {
   const pending: SyntaxNode[] = [...nodes];
   for (let node = pending.pop(); node; node = pending.pop()) {

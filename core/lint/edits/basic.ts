@@ -1,4 +1,4 @@
-/** Basic edits shared by rules. Code that conformed to `mix format` still conforms afterwards. */
+/** Basic edits shared by rules. They follow the layout of the surrounding code, but do not wrap long lines. */
 
 import type { FileFacts } from '../../elixir/facts';
 import type { Call, Expr, List } from '../../elixir/ir';
@@ -33,7 +33,7 @@ export function appendItem(file: FileFacts, list: List, item: string): TextEdit 
 /** Whether the expression is written as a sigil. `~w(…)` is a list in the IR, but an edit cannot copy or extend its items as code. */
 export const isSigil = ({ text }: FileFacts, { range }: Expr): boolean => text[range.start] === '~';
 
-/** Whether a keyword list without brackets has each entry on its own line. */
+/** Whether a keyword list without brackets seems to have one entry per line, judging by its last two entries. */
 function isOnePerLine({ text }: FileFacts, { bare, items }: List): boolean {
   const [before, last] = items.slice(-2);
   if (!bare || !before) return false;

@@ -71,7 +71,7 @@ export function insertAfter(file: FileFacts, range: Range, code: string): TextEd
 export const insertAbove = ({ text }: FileFacts, offset: number, code: string): TextEdit =>
   insertAt(offset, `${indented(code, indentationAt(text, offset))}\n${indentationAt(text, offset)}`);
 
-/** Widens a range by the comment lines above it. `gap` matches the white space that may follow each. */
+/** Widens a range by the comment lines above it. `gap` matches the whitespace allowed between a comment and what follows it. */
 export function withCommentsAbove({ text, comments }: FileFacts, { start, end }: Range, gap = /^\r?\n[ \t]*$/): Range {
   for (const { range } of comments.filter((comment) => comment.range.end <= start).reverse()) {
     if (!gap.test(text.slice(range.end, start)) || text.slice(text.lastIndexOf('\n', range.start), range.start).trim() !== '') break;
@@ -84,7 +84,10 @@ export function withCommentsAbove({ text, comments }: FileFacts, { start, end }:
 export const losesComment = (file: FileFacts, range: Range, kept: readonly Range[] = []): boolean =>
   file.comments.some((comment) => contains(range, comment.range) && !kept.some((part) => contains(part, comment.range)));
 
-/** Replaces `count` arguments from `index` on, counted as in `call.args`. Undefined for `apply/3`, and where a comment outside of `moved` would be lost. */
+/**
+ * Replaces `count` arguments from `call.args[index]` on with `added`. Returns undefined for `apply/3`, a call with a block or a piped
+ * argument to replace, or if a comment outside `moved` would be lost.
+ */
 export function spliceArguments(
   file: FileFacts,
   call: Call,

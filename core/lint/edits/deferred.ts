@@ -30,8 +30,9 @@ export const isCallOutside = (e: Expr, operations: readonly Expr[]): e is Call =
   e.kind === 'call' && !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range));
 
 /**
- * Moves trailing side effects out of `statements`. Returns undefined if an effect precedes one of the `operations`, which must stay. Pass
- * `isOkKnownFree` if no other branch returns `:ok`, so that it can be used as a marker.
+ * Replaces trailing side effects in `statements` with markers. `operations` are the reads and writes that must remain in the moved code.
+ * Returns undefined if an effect precedes one of them, or two branches would get the same marker. Set `isOkKnownFree` if no other branch
+ * returns `:ok`.
  */
 export function deferEffects(
   file: FileFacts,

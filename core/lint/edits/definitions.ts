@@ -16,7 +16,7 @@ import { indentationAt, type TextEdit } from '../../text/positions';
 import { insertAt } from './basic';
 import { insertAbove, insertAfter, withCommentsAbove } from './code';
 
-/** Adds a function after the last one of the module around `near`; undefined outside of a function. */
+/** Adds a function at the end of the module that contains `near`. Returns undefined if `near` is not in a function. */
 export function addFunction(file: FileFacts, near: Expr, code: string): TextEdit | undefined {
   const own = functionClauseOf(file, near);
   if (!own) return undefined;
@@ -44,11 +44,13 @@ export function canAppendParameter(file: FileFacts, { def, defaults }: FunctionC
   return isPlain && localCallsOf(file, def).length === 0 && !file.text.includes(`@spec ${def.name}(`);
 }
 
-/** The edit that lets the module use `Logger` macros; none if it can already, or outside of a module. */
+/** Returns the edit that adds `require Logger`, or no edits if it is already there or `module` is undefined. */
 export const requireLogger = (file: FileFacts, module: ModuleDef | undefined): readonly TextEdit[] =>
   addDirective(file, module, 'require Logger');
 
-/** The edit that adds a `require` or an `import` to the top of a module; none if it is there, or outside of a module. */
+/**
+ * Returns the edit that adds a `require` or `import` to the top of a module, or no edits if it is already there or `module` is undefined.
+ */
 export function addDirective(file: FileFacts, module: ModuleDef | undefined, directive: string): readonly TextEdit[] {
   if (!module) return [];
   const firstFunction = Math.min(module.range.end, ...module.functions.map(({ nameRange }) => nameRange.start));

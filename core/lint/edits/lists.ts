@@ -1,4 +1,4 @@
-/** Edits of Elixir lists and settings that need only text and ranges, so they also work in another file than the finding's. */
+/** Edits of Elixir lists and settings. Most need only text and ranges, so they also work outside the finding's file. */
 
 import { definitionOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
@@ -72,7 +72,7 @@ export function removeLines(text: string, { start, end }: Range): TextEdit | und
   return replace({ start: from, end: to + (opensBlock ? (/^\r?\n/.exec(below)?.[0].length ?? 0) : 0) }, '');
 }
 
-/** The edit that `build` makes from the text of a file of the project. */
+/** Calls `build` with the text of the project file at `path`, and sets that path on the resulting edit. */
 export function editIn(project: ProjectFacts, path: string, build: (text: string) => TextEdit | undefined): SuggestedEdit | undefined {
   const text = project.textOf(path);
   const edit = text === undefined ? undefined : build(text);

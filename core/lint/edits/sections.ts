@@ -19,7 +19,10 @@ export interface Section {
 /** A longer section probably includes unrelated work, which should not run under a lock. */
 const maxLines = 40;
 
-/** Returns the statements from the first to the last of the calls. Undefined if they run in different processes, or span too many lines. */
+/**
+ * Returns the statements from the first to the last of the calls. Undefined if only some of the calls run in a task, or the statements span
+ * too many lines.
+ */
 export function sectionOf(file: FileFacts, calls: readonly Expr[], mostLines = maxLines): Section | undefined {
   const [first] = calls;
   if (!first || new Set(calls.flatMap((e) => (e.kind === 'call' ? isInTask(file, e) : []))).size > 1) return undefined;
@@ -39,7 +42,7 @@ function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
 
 export const exprsOf = ({ statements }: Section): readonly Expr[] => statements.flatMap((e) => [...descendants(e)]);
 
-/** Extends the section over the block's final statement, if that makes no calls and the section exports variables: `{:ok, balance}`. */
+/** Extends a section that exports variables over the next statement, if that ends the block and makes no calls, like `{:ok, balance}`. */
 export function withResult(file: FileFacts, section: Section): Section {
   const [result, ...more] = statementsAfter(file, section.statements.at(-1) as Expr);
   const isPlain = result && more.length === 0 && !containsKind(result, 'call', 'apply');
@@ -48,7 +51,7 @@ export function withResult(file: FileFacts, section: Section): Section {
 
 export const exportsOf = ({ exports }: Section): string => tupleCode(exports);
 
-/** Whether the expression can be evaluated before the section starts. */
+/** Whether all free variables of `e` are bound before the section, in the same function clause. */
 export const isKnownBefore = (file: FileFacts, e: Expr, { range, statements }: Section): boolean =>
   bindingsUsedIn(file, e).every(
     ({ at }) =>

@@ -31,7 +31,10 @@ export function placeholderValue(file: FileFacts, project: ProjectFacts | undefi
   };
 }
 
-/** Whether an edit may introduce a setting for the number of nodes. Not in a package, whose users would lack it, nor with an autoscaler. */
+/**
+ * Whether an edit may introduce a setting for the number of nodes. False for a published package, whose users would lack the setting, and
+ * if an autoscaler can vary the number.
+ */
 export function allowsStaticClusterSize(project: ProjectFacts | undefined): boolean {
   const limits = project?.replicas.filter(({ kind }) => kind === 'HorizontalPodAutoscaler') ?? [];
   return !project?.package && new Set(limits.map(({ count }) => count)).size < 2;
@@ -59,7 +62,9 @@ export function configuredNodes(file: FileFacts, project: ProjectFacts | undefin
   return `Application.fetch_env!(${app}, ${tabStop(`:${known ?? key}`)})`;
 }
 
-/** Where a setting for production goes: at the end of `if config_env() == :prod`, else at the end of the file. */
+/**
+ * Returns where to insert a production setting: at the end of an `if config_env() == :prod` that has no `else`, or otherwise of the file.
+ */
 function productionEndIn({ script, text }: FileFacts) {
   const statements = statementsOf(script);
   const branch = statements.find((e) => e.kind === 'if' && /^if config_env\(\) == :prod do\b/.test(text.slice(e.range.start, e.range.end)));
@@ -90,8 +95,8 @@ export interface NewSetting {
 }
 
 /**
- * Extends the suggestions that read the setting with an edit that defines it. Without a `config/runtime.exs`, their caveat asks the user
- * to.
+ * Adds an edit that defines the setting to each suggestion that reads it, unless production already sets it. Without a
+ * `config/runtime.exs`, the caveat asks the user to define it instead.
  */
 export function withSetting(
   file: FileFacts,

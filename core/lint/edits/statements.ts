@@ -39,7 +39,10 @@ export function restOfBlock(file: FileFacts, statement: Expr): { readonly range:
   return { range: { start: statement.range.start, end }, code: codeOf(file, { start, end }) };
 }
 
-/** A tab stop for a failure at this statement: `{:error, reason}` where the function returns such results, else a `raise` of the message. */
+/**
+ * Returns a tab stop with code that signals failure: `{:error, reason}` if the statement ends a non-callback function that returns `:ok` or
+ * `:error` results, and otherwise `raise "message"`.
+ */
 export function failureAt(file: FileFacts, statement: Expr, reason: string, message: string): string {
   const def = functionClauseOf(file, statement)?.def;
   const results = resultsOfFunction(def);

@@ -1,4 +1,4 @@
-/** Finds code that an edit leaves unused or unreachable, which would cause compiler warnings. */
+/** Finds code that an edit leaves unused or unreachable, and clauses of one function that it separates. All cause compiler warnings. */
 
 import { bindingAt, usesOf } from '../../analysis/values/bindings';
 import { capturesOf, clausesOf, localCallsOf } from '../../analysis/values/data-flow';

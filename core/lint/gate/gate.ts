@@ -40,7 +40,7 @@ interface ClassifiedLabel extends Label {
   readonly class?: EditClass;
 }
 
-/** Why the edit is refused; undefined if it passes. */
+/** Returns why the gate refuses the edit, or undefined if the edit passes. */
 export function refusalOf(
   { title, caveat = '', class: editClass }: ClassifiedLabel,
   files: readonly EditedFile[],

@@ -1,4 +1,6 @@
-/** Findings that disappear only because an edit moves their call into another process, where their rule loses track of its result. */
+/**
+ * Detects findings that disappear only because an edit moves a call into another process, where the rule cannot follow the call's result.
+ */
 import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
 import { isCompared, isResultUsed } from '../../analysis/values/result-branches';
 import { type FileFacts, textOf } from '../../elixir/facts';

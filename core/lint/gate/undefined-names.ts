@@ -26,7 +26,10 @@ function unboundIn(file: FileFacts): readonly Fault[] {
   });
 }
 
-/** Whether a macro may give the name its meaning: `a` and `count` in a query, a pattern of `match?`, `binary` after `::`. */
+/**
+ * Whether `e` may be macro syntax rather than a real variable or call: `a` and `count` in an Ecto query, a pattern of `match?`, or `binary`
+ * after `::`.
+ */
 export function isMacroSyntax(file: FileFacts, e: Expr): boolean {
   for (const above of ancestorsOf(file, e)) {
     if (above.kind === 'unary' && above.operator === '^') return false;
@@ -68,7 +71,7 @@ function undefinedFunctionsIn(file: FileFacts): readonly Fault[] {
   });
 }
 
-/** The calls that `find` returns only after the edit. Only these are looked up, as that parses other files. */
+/** Returns the calls that `find` reports after the edit but not before. Checking only these avoids needless parsing of other files. */
 function newCalls({ before, after }: Change, find: (file: FileFacts) => readonly Call[], keyOf: (call: Call, file: FileFacts) => string) {
   const known = new Set(find(before).map((call) => keyOf(call, before)));
   return find(after).filter((call) => !known.has(keyOf(call, after)));
@@ -110,7 +113,10 @@ function missingSettings(change: Change): readonly Fault[] {
   });
 }
 
-/** Without `app`, the name is that of an environment variable. */
+/**
+ * Whether the production config or a `mix.exs` appears to set `name`. Without `app`, looks for an environment variable of that name in the
+ * deployment files.
+ */
 function isSet(project: ProjectFacts, name: string, app: string | undefined): boolean {
   if (app === undefined) return project.deploymentFiles.some(({ text }) => text.includes(name));
   const isInProduction = project.config.some((e) => e.app === app && e.keys[0] === name && (e.environment ?? 'prod') === 'prod');

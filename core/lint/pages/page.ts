@@ -17,7 +17,7 @@ export interface Page {
 
 export interface PageSection {
   readonly title: string;
-  /** `examples` are run as tests. An `excerpt` quotes the decisive lines of examples that are too long for the first screen. */
+  /** `examples` are run as tests. An `excerpt` (the "In short" section) quotes the key lines of long examples. */
   readonly kind: 'examples' | 'excerpt' | 'prose';
   /** The section's Markdown, without its heading. */
   readonly markdown: string;

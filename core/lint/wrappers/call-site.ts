@@ -9,7 +9,7 @@ import { type FileFacts, type FunctionDef, functionClauseOf, isInCapture, module
 import { type Call, calledName, containsKind, descendants, type Expr, isVariable, statementsOf } from '../../elixir/ir';
 import { contains, indentationAt, type Range } from '../../text/positions';
 
-/** Text of the wrapper, or the index of an argument of the call. */
+/** A piece of inlined code: either literal text from the wrapper, or the index of the call argument to insert. */
 export type CodePiece = string | number;
 
 export interface WrapperDefinition {
@@ -157,7 +157,8 @@ function piecesOf({ text }: FileFacts, range: Range, holes: readonly Substitutio
 }
 
 /**
- * Splits the result into pieces. If it is a call with a parameter as first argument, it is piped exactly when the caller pipes that value.
+ * Splits the wrapper's result into pieces. If the result is a call whose first argument is a parameter, it is written with `|>` only if the
+ * caller pipes that value.
  */
 function piecesOfResult(
   file: FileFacts,

@@ -117,7 +117,7 @@ function withParentheses(text: string, { pieces }: CallSite, { range }: Expr): R
   return isGrouped ? { start: range.start - 1, end: range.end + 1 } : range;
 }
 
-/** Replaces `e` by a call of the wrapper, if it is the wrapper's code for some arguments. */
+/** Turns `e` back into a call of the wrapper, if `e` equals the wrapper's body with some arguments substituted. */
 function restoreWrapperCall({ written, text }: EditedInlinedText, site: CallSite, e: Expr, exprs: readonly Expr[]): TextEdit | undefined {
   const range = withParentheses(text, site, e);
   const skipBlanks = (at: number): number => at + text.slice(at, range.end).search(/\S|$/);

@@ -47,7 +47,10 @@ export function inlineText(written: FileFacts, all: readonly CallSite[]): Source
   return { written, text: applyEdits(written.text, mappings), mappings };
 }
 
-/** Whether a function has no use but `count` calls. The text is searched too: templates, `quote` and type specs are not in the IR. */
+/**
+ * Whether a function's only uses are `count` local calls, and no `@doc` or `@decorate` line is right above it. Also searches the text,
+ * because templates, `quote` and type specs are not in the IR.
+ */
 function isRemovable(file: FileFacts, def: FunctionDef, count: number): boolean {
   const clause = def.clauses[0]?.clause;
   if (!clause || !areAllCallsKnown(file, def) || localCallsOf(file, def).length !== count) return false;
