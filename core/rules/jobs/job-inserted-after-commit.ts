@@ -55,7 +55,7 @@ function precedingRowInsert(code: Code, file: FileFacts, job: Call): Call | unde
   return calls.find((call) => precedes(file, call, job) && findInExpr(rowInsertSearch, code, file, call, 2));
 }
 
-/** Whether the call may run in a transaction opened by this function or by a caller. */
+/** Whether the call may run in a transaction opened by its enclosing function or by a caller. */
 function isInTransaction(code: Code, file: FileFacts, call: Call): boolean {
   const def = functionClauseOf(file, call)?.def;
   // A captured function may be called anywhere, including in a transaction.

@@ -41,7 +41,7 @@ export default {
 /** The options of one Oban instance for one node role: one value per `config` call, the last call first. */
 type ObanOptions = readonly Value[];
 
-/** Returns the cron entries of `oban` that `other` lacks, if `other` can become the leader. */
+/** Returns the cron entries of `oban` that `other` lacks, if `other` can become the leader and runs different queues. */
 function missingCronEntries(oban: ObanOptions, other: ObanOptions | undefined, isSetElsewhere: () => boolean): readonly Value[] {
   const crontab = crontabOf(oban) ?? [];
   if (!other || crontab.length === 0 || !mayLead(other) || sameQueues(oban, other)) return [];
@@ -89,7 +89,10 @@ function isSetElsewhere(file: FileFacts, project: ProjectFacts | undefined, name
 /** The maximum number of conditions examined, since each one evaluates the whole config again. */
 const roleLimit = 20;
 
-/** For each condition on an environment variable, returns its alternatives. Each represents a node role by the branches that it takes. */
+/**
+ * For each condition on an environment variable, returns one node role per branch. A role is a function that picks the branch taken on such
+ * a node.
+ */
 function nodeRolesIn(file: FileFacts): readonly (readonly BranchChooser[])[] {
   const conditions = new Map<string, If[]>();
   const roles: BranchChooser[][] = [];

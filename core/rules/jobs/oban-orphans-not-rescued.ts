@@ -66,7 +66,10 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether lost jobs matter: several workers, or one unique worker, are not in the crontab, which would enqueue them again. */
+/**
+ * Whether several workers, or one unique worker, are missing from the crontab. Cron workers do not count, as their jobs are enqueued again
+ * anyway.
+ */
 function lostJobsMatter(workers: readonly Worker[], settings: readonly ConfigEntry[]): boolean {
   const named = settings.filter(hasCrontab).flatMap(({ value }) => [...descendants(value)]);
   const lost = workers.filter(({ name }) => !named.some((e) => isAlias(e, name)));
@@ -128,8 +131,8 @@ function tableOf(settings: readonly ConfigEntry[]): string {
 }
 
 /**
- * Finds code that may rescue jobs. It certainly does if it names Lifeline, or both selects `executing` jobs and updates jobs. Only
- * selecting or only updating leaves `isCertain` false.
+ * Finds code that may rescue jobs. `isCertain` is true if it names Lifeline, or if it selects `executing` jobs and the file also has an
+ * update. A selection or an update alone leaves `isCertain` false.
  */
 function rescuesIn(file: FileFacts): readonly (Place & { readonly isCertain: boolean })[] {
   const { path, exprs } = file;

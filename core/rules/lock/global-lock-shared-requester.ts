@@ -40,7 +40,7 @@ export default {
         message:
           'No mutual exclusion: all callers share one requester, so they can all hold this `:global` lock at once. ' +
           'Use `{resource, self()}` as the lock id.',
-        // For a non-constant requester, only its name suggests that callers share it.
+        // Lower the severity for a non-constant requester, since it is less certain that callers share it.
         ...(!comesOnlyFrom(file, requester, 'constant') && { severity: 'warning' }),
         ...(!isHere && { related: [{ message: 'The requester in this lock id is the same for every caller.', range: requester.range }] }),
         ...(fix ? { fix } : { suggestions: () => requesterSuggestions(file, pair, project) }),

@@ -51,7 +51,7 @@ const argumentNames = (call: Call): readonly string[] =>
 /** Fields of `Phoenix.Socket` that differ in each connection. */
 const perConnectionSocketFields: ReadonlySet<string> = new Set(['channel_pid', 'transport_pid', 'join_ref']);
 
-/** Whether an argument distinguishes this connection from the user's other connections. */
+/** Whether an argument may distinguish this connection from the user's other connections. */
 const identifiesConnection = (file: FileFacts, call: Call): boolean =>
   argumentExprs(call).some((e) => mayComeFrom(file, e, 'self')) ||
   argumentNames(call).some((name) => perConnectionSocketFields.has(name) || perConnectionAssigns(file).has(name));
@@ -109,7 +109,9 @@ function removalsOrCalleesOf(file: FileFacts, call: Call): readonly RemovalOrCal
   return tag ? [{ module, name: `handle_${call.name}`, arity: call.name === 'call' ? 3 : 2, tag }] : [];
 }
 
-/** Returns, per function, the removals in `handle_cast` clauses and in `handle_call` clauses that ignore `from`. */
+/**
+ * Returns, per function, the removals in `handle_cast` clauses and in `handle_call` clauses that ignore `from`, each with its message tag.
+ */
 const serverRemovalsIn = (file: FileFacts) =>
   perFunction(file, ({ name, clauses }) =>
     clauses.flatMap((clause) => {

@@ -71,7 +71,7 @@ function unhandledFinding(
   };
 }
 
-/** Whether the module is a LiveView that no router mentions and no other LiveView renders. */
+/** Whether the module is a LiveView that seems unused: no router or other module names it, and the project has no `live_render`. */
 const isUnrouted = ({ name, behaviours }: ModuleDef, code: Code): boolean =>
   behaviours.includes('Phoenix.LiveView') &&
   code.mentions('pipe_through') &&

@@ -86,7 +86,9 @@ function repeatedSubscriptionIn(
   return undefined;
 }
 
-/** Returns the `subscribe` call that `site` reaches regardless of the LiveView's state. */
+/**
+ * Returns the `subscribe` call that `site` reaches, unless a callee makes it under a condition that may check for an existing subscription.
+ */
 function unconditionalSubscribeFrom(project: ProjectFacts, site: CallSite, hops = 3): CallSite | undefined {
   const { code } = project;
   const found = subscribeSearch(code, site, hops);

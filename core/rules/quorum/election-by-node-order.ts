@@ -32,7 +32,7 @@ export default {
   reportsAtOrigin: true,
   triggers: {
     calls: [...nodeListFunctions, 'Node.ping'],
-    // The nodes may come from another module.
+    // Trigger on names too, because the node list may come from another module.
     words: ['leader', 'leader?', 'is_leader', 'is_leader?', 'leader_node', 'master?', 'primary?', 'coordinator?'],
     parts: [
       'connected_nodes',
@@ -125,7 +125,7 @@ function testsProcessLocation(file: FileFacts, e: Expr): boolean {
   return binding !== undefined && usesOf(file, binding).length > 1;
 }
 
-/** Whether the function, its module or a caller names the role. */
+/** Whether the enclosing function, its module or a caller mentions a leader role or an election. */
 function decidesWhoLeads(file: FileFacts, e: Expr): boolean {
   const own = functionClauseOf(file, e);
   return own !== undefined && [own, ...callingClausesOf(file, own.def)].some(namesRole);

@@ -22,7 +22,7 @@ export default {
   hasSuggestions: true,
   triggers: {
     parts: ['lead', 'master', 'primary', 'coordinator', 'elect', 'standby', 'failover'],
-    // The parts alone would match `primary_key` and `select`, which are very common.
+    // Narrow down `parts`, which alone would match the very common `primary_key` and `select`.
     pattern:
       /(?<![a-z-])(?:leader(?:ship)?|master|coordinator)(?![a-z-])|(?:[:.@]|(?:become|promote|assume|announce|register|set|as|is)_\w{0,30})primary\b|primary(?:_node|\?)?[:)]|\blead\(|:standby\b|:leading\b|Elect(?:or|ion)|Standby|Failover|Leader|Master\b|Coordinator\b/,
   },

@@ -68,14 +68,14 @@ const clusterSizeNamePattern = /^(?:cluster_size|total_nodes)$/;
 
 const isSizeOrQuorumName = (name: string): boolean => clusterSizeNamePattern.test(name) || isQuorumName(name);
 
-/** A count of the other nodes where one of all nodes is needed. */
+/** A count that omits this node, used where a count of all nodes is needed. */
 interface CountWithoutSelf {
   readonly count: Expr;
   /** The new comparison operator, if it must also change once this node is counted. */
   readonly operator?: string;
 }
 
-/** The count of other nodes that is compared with a majority or with the size of the cluster, as if this node were in it. */
+/** Matches a comparison of the number of other nodes with a majority or the cluster size, which should count this node too. */
 function countWithoutSelf(file: FileFacts, e: Binary): CountWithoutSelf | undefined {
   const comparison = quorumComparisonsIn(file).find(({ expr }) => expr === e);
   if (comparison) {

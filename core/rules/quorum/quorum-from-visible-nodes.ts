@@ -51,7 +51,7 @@ const branchesByInput = onceFor((clause: FunctionClause, file: FileFacts) => {
   return branches;
 });
 
-/** Whether the function branches on the quorum, and does the same on either side. */
+/** Whether the function branches on the quorum, and each such `if` has two identical branches. */
 function hasIdenticalBranches(file: FileFacts, { bound }: HalfThreshold): boolean {
   const clause = functionClauseOf(file, bound);
   const deciding = (clause && branchesByInput(clause, file).get(bound)) ?? [];

@@ -96,7 +96,7 @@ function whyHalfIsEnough(file: FileFacts, comparison: QuorumComparison): string 
   return decidesTies(file, comparison) ? 'The same function also checks for more than half.' : undefined;
 }
 
-/** Whether the total is itself a quorum. `div(quorum_size(n), 2)` is a threshold for an early step, and does not replace the quorum. */
+/** Whether the total is named as a quorum. Half of a quorum, `div(quorum_size(n), 2)`, is not meant to be a majority. */
 const isQuorum = (total: Expr): boolean => ['quorum', 'majority'].some((word) => wordsOf(total).has(word));
 
 /** Whether reaching half only leads to an error. Requiring more would then let both sides of a tie proceed. */
@@ -148,7 +148,10 @@ function choosesCase(file: FileFacts, answer: Expr): boolean {
   return false;
 }
 
-/** Matches words that suggest a count without this node, for which half is enough. A name is no proof, so it only lowers the severity. */
+/**
+ * Matches words that suggest a count without this node, for which half is enough. Such a comparison is reported only in strict mode, and a
+ * quorum with such a name is skipped.
+ */
 const otherNodesWordPattern = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups?|slaves?)$/;
 
 /** Whether a comment on this line or the one above states that the count excludes this node. */

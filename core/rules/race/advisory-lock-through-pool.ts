@@ -46,7 +46,7 @@ const pooledQueries = (file: FileFacts, sql: RegExp): readonly Call[] =>
     return parts.some(({ kind, range }) => (kind === 'string' || kind === 'sigil') && sql.test(textOf(file, range)));
   });
 
-/** Whether the call runs inside a checkout or transaction, including one opened by a project function. */
+/** Whether the call may run inside a checkout or transaction, including one opened by a project function. */
 function keepsConnection(code: Code, site: CallSite): boolean {
   const opens = /\.(?:checkout|transact)|Multi\.run/;
   return stepAt(site).under.some((name) => opens.test(name) || code.mayReach(name, opens, 1));

@@ -26,7 +26,7 @@ export default {
     for (const { body, steps } of collect(file.exprs, (e) => (e.kind === 'call' ? transactionOf(file, e) : []))) {
       // Skip `Repo.stream`: it requires a transaction, and its rows are often sent to an external system.
       if (callsBelow(body).some((e) => isRepo(e) && e.name === 'stream')) continue;
-      // Before the first write there are no locks to keep, and nothing to roll back.
+      // Report only requests after the first write: until then there is nothing to roll back.
       let hasWritten = steps.some((step) => step.id < body.id && /^(?:insert|update|delete)/.test(step.name));
       const hasMore = steps.some((step) => step.callee.start > body.range.end && /^(?:insert|update|delete|run)/.test(step.name));
       const statements = outermostCallsIn(body);
@@ -42,7 +42,8 @@ export default {
         yield {
           range: at.callee,
           silencedBy: lock && lock.id <= at.id ? guardAt(file, lock, 'This lock is taken to be held during the request.') : undefined,
-          // Only `info` for a distant request, or a single one with no later write, after which only the commit can fail.
+          // Only `info` if the request is found only by the deep search, or is outside a loop with no later write, so that only the commit
+          // can fail after it.
           ...((!isNear || (!mayFailAfter && !isRepeated)) && { severity: 'info' as const }),
           message:
             'External request in a transaction: a rollback cannot undo it, and locks stay held while it runs. Send it after the commit, or from a background job.',

@@ -100,8 +100,8 @@ function findingOf(siblings: Siblings, first: LateSibling, all: readonly LateSib
 }
 
 /**
- * Suggests moving the endpoints after the siblings they use. If a child in between needs an endpoint, moves the siblings up instead,
- * provided all can start first.
+ * Suggests moving the endpoints after the siblings they use. If a child in between needs an endpoint, moves those siblings before the
+ * endpoints instead, unless they may depend on a child that they would pass.
  */
 function suggestionsFor(
   { file, project, list: all, specsOf }: Siblings,

@@ -33,7 +33,7 @@ export default {
       const read = tables.flatMap((table) => readsByOthers(file).get(table) ?? [])[0];
       const fill = read && fillAfter(file, clause, tables, clear);
       const site = fill && project && callSiteOf(file, clear);
-      // Skip a refill that runs only at process start, when the table is empty anyway.
+      // Skip a refill that runs only at process start, when the table is presumably empty anyway.
       if (!fill || (site && findOnEveryCallPath(project.code, site, isAtStart))) continue;
       told.add(clause);
       const end = functionClauseOf(file, fill) === clause ? fill.range.start : clause.clause.range.end;
@@ -41,7 +41,8 @@ export default {
       const isSlow = project && between.some((call) => findInExpr(slowCallSearch, project.code, file, call));
       yield {
         range: clear.range,
-        // Only `info` for a refill from memory, which takes microseconds, and for a test double in `lib`.
+        // Only `info` if no query or request is found between the delete and the refill, so the gap is short, and for a test double in
+        // `lib`.
         ...((!isSlow || clause.def.module.name.endsWith('Test')) && { severity: 'info' as const }),
         message:
           'Non-atomic ETS refresh: readers see missing rows between this delete and the last insert. Insert the new rows first, then delete the stale ones.',

@@ -80,8 +80,8 @@ const columnsNamedIn = (file: FileFacts) =>
   perFunction(file, (def) => exprsRunBy(file, bodiesOf(def)).flatMap((e) => fieldOf(file, e) ?? (e.kind === 'atom' ? e.value : [])));
 
 /**
- * Returns how a unique index covers the lookup columns. The primary key appears as `id` for `Repo.get`, or as `key`, its name in
- * `@primary_key`.
+ * Returns how a unique index covers the lookup columns. A lookup by "id" or by the schema's primary key (parameter `key`) counts as unique.
+ * `added` are columns that `prepare_query/3` may filter by.
  */
 function uniquenessOf(
   project: ProjectFacts | undefined,

@@ -60,8 +60,8 @@ export default {
 } satisfies Rule;
 
 /**
- * Whether harm is likely: a stale row would stay in the cache, or more writes follow the broadcast. An immediate commit usually beats any
- * subscriber's query.
+ * Whether harm is likely: a stale row would stay in the cache, or more writes follow the broadcast. With no later write, the commit usually
+ * finishes before a subscriber queries.
  */
 function showsHarm(code: Code, file: FileFacts, { kind, at, does, body }: PreCommitEffect): boolean {
   if (!does) return false;

@@ -101,7 +101,7 @@ const rowInputsOf = (file: FileFacts, rows: Expr): readonly Expr[] =>
   traceBack(file, rowInputsFlow, [[rows, [everything]]]).visits.map(({ e }) => e);
 
 const sortFunctions = /^(?:Enum\.sort(?:_by)?|List\.keysort|:lists\.\w*sort|[\w.]+\.order_by)$/;
-/** Matches map and set functions, which count as ordering: maps and sets of the same size enumerate keys in the same order. */
+/** Matches map and set functions, which count as sorting: their key order does not depend on the order of the input. */
 const mapOrderFunctions = /^(?:Enum\.(?:group_by|frequencies(?:_by)?)|Map\.(?:values|keys|to_list)|MapSet\.\w+)$/;
 
 const isSort = (e: Expr): boolean => keywordValue(e, 'order_by') !== undefined || sortFunctions.test(calledName(e));
@@ -151,7 +151,7 @@ const hasConstantKeyColumn = (file: FileFacts, parts: readonly Expr[], target: r
     }),
   );
 
-/** Whether the call runs in an `async_stream`, a Flow, or a task started in a loop. */
+/** Whether the call runs in a task started in a loop, or in an `async_stream` or Flow without `max_concurrency: 1`. */
 function runsInParallel(code: Code, site: CallSite): boolean {
   const { function: fn } = site;
   const { under } = stepAt(site);

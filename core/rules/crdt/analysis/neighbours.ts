@@ -24,7 +24,10 @@ export function neighboursIn(file: FileFacts): readonly SetNeighboursCall[] {
   });
 }
 
-/** Returns an id for the replica that `e` refers to, equal for all references to it. Undefined unless this file starts the replica. */
+/**
+ * Returns an id for the replica that `e` refers to: its name, or the id of the `start_link` call that returned its pid. Undefined unless
+ * this file starts the replica.
+ */
 export function localReplicaId(file: FileFacts, e: Expr): string | undefined {
   const value = definitionOf(file, e);
   const named = constantOf(file, value);

@@ -13,7 +13,7 @@ import type { Finding, Suggestion } from '../../../lint/rule';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { localReplicaId, type SetNeighboursCall } from '../analysis/neighbours';
 
-/** `only` is the single element of the neighbour list passed to `call`. */
+/** Suggests setting all neighbours in one call. `only` is the single element of the list that `call` passes now. */
 export function allNeighboursSuggestions(file: FileFacts, call: Call, only: Expr): readonly Suggestion[] {
   const edits = contains(call.range, only.range)
     ? (moveCallAfterLoop(file, call, only) ?? useAllConnectedNodes(file, call, only))
@@ -56,8 +56,8 @@ function useAllConnectedNodes(file: FileFacts, call: Call, only: Expr): readonly
 type CallsByReplica = ReadonlyMap<string | undefined, readonly SetNeighboursCall[]>;
 
 /**
- * Adds this replica to the neighbours of each `missing` one. Returns a suggestion instead of a fix if their list is empty or in another
- * clause, or if a call must be added next to one that is not a statement on its own lines.
+ * Adds this replica to the neighbours of each `missing` replica. The edit is a suggestion instead of a fix if that replica's list is empty
+ * or set in another clause, or if a new call is needed and `call` is not a statement on its own lines.
  */
 export function mutualNeighbourEdits(
   file: FileFacts,

@@ -1,4 +1,4 @@
-/** Which migrations a call of `Ecto.Migrator.run` runs: those of a repo, of a directory, or a list of modules. */
+/** Determines which migrations a call of `Ecto.Migrator.run` runs: a repo's, a directory's, or a list of modules. */
 
 import { compositionOf } from '../../../analysis/calls/value-composition';
 import { lastPart } from '../../../analysis/sources/project-sources';

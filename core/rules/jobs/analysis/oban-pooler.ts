@@ -10,8 +10,8 @@ import type { ConfigEntry, ProjectFacts } from '../../../project/project';
 import { startsIn } from '../../../project/sites';
 
 /**
- * Returns the repo's `prepare: :unnamed` setting, which suggests a pooler. `isNamed` is set if the address suggests one too. Without that,
- * returns undefined if the application itself uses `LISTEN` at the repo's address.
+ * Returns the repo's `prepare: :unnamed` setting, which suggests a pooler. `isNamed` is true if the host or port also looks like a
+ * pooler's. If it does not, and the application itself uses `LISTEN` at that address, assumes there is no pooler and returns undefined.
  */
 export function poolerOf(project: ProjectFacts, repo: string | undefined): (ConfigEntry & { readonly isNamed: boolean }) | undefined {
   const settings = project.config.filter((entry) => entry.keys.length === 2 && entry.keys[0] === repo && isInProduction(entry));

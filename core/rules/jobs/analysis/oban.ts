@@ -21,7 +21,7 @@ export function optionsOfPlugin(oban: Value, plugin: Plugin): Value | undefined 
   return (plugins?.kind === 'list' ? plugins.items : []).flatMap((item) => optionsIfNamed(item, plugin) ?? [])[0];
 }
 
-/** The options of `Module` or `{Module, options}`, if that is the plugin. */
+/** Returns the options in `item` (`Module` or `{Module, options}`), or undefined if the module is not this plugin. */
 function optionsIfNamed(item: Value, plugin: Plugin): Value | undefined {
   const [module, options] = item.kind === 'tuple' ? item.items : [item];
   if (module?.kind !== 'module' || !plugin.modules.includes(module.name)) return undefined;

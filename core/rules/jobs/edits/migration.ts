@@ -1,4 +1,4 @@
-/** The suggestion that keeps the migration lock on: Ecto's default lock where that is enough, else a Postgres advisory lock. */
+/** Suggests re-enabling the migration lock: Ecto's default lock, or a Postgres advisory lock if an index may be built concurrently. */
 
 import type { FileFacts } from '../../../elixir/facts';
 import { isAlias, isAtom, keywordValue } from '../../../elixir/ir';

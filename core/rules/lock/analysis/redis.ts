@@ -29,7 +29,7 @@ const knownCommandNames: ReadonlySet<string> = new Set([
   'PEXPIREAT',
 ]);
 
-/** Returns the file's commands that read, set, delete or expire a key, or run a script, in source order. */
+/** Returns the file's commands that are listed in `knownCommandNames`, in source order. */
 export function redisCommandsIn(file: FileFacts): readonly RedisCommand[] {
   return collect(file.exprs, commandOf);
 }

@@ -1,4 +1,4 @@
-/** Whether the callers of a `:global` lock share its requester. */
+/** Determines whether all callers of a `:global` lock pass the same requester in the lock id `{resource, requester}`. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';

@@ -53,8 +53,8 @@ export function refusalSuggestions(
   const statement = statementOf(file, call);
   const failure = failureAt(file, statement, ':locked', 'Could not acquire the lock');
   const parent = parentOf(file, call);
-  // For a `case`, the reported problem is a crash, so the new clause must return an error instead of raising. A callback has no such return
-  // value.
+  // The finding on a `case` is that it crashes, so the new clause must return an error instead of raising. A callback cannot return
+  // `{:error, _}`.
   const isCallback = functionClauseOf(file, call)?.def.callback !== undefined && endsFunction(file, statement);
   if (!logged && parent?.kind === 'case') {
     const takesError = !isCallback && resultsOf(parent).some((e) => /^(?:ok|error)$/.test(atomOrTagOf(e) ?? ''));

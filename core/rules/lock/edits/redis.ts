@@ -1,4 +1,4 @@
-/** Makes a lock in Redis atomic, lets it expire, and releases it by its token. */
+/** Suggestions for a Redis lock: acquire it atomically, add a TTL, and check the holder's token on release. */
 
 import { statementOf, usesOfValue } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';

@@ -38,7 +38,10 @@ export function requesterFix(file: FileFacts, pair: Tuple, project: ProjectFacts
   return { title: 'Use self() as the requester', edits };
 }
 
-/** Suggests the edit of `requesterFix` for cases where callers may have to adapt. Empty if other code locks the same resource. */
+/**
+ * Suggests `self()` as the requester where `requesterFix` is not safe. Empty if the resource is also locked in another file or with a
+ * per-caller requester, or if another process may release it.
+ */
 export function requesterSuggestions(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined): readonly Suggestion[] {
   const resource = resourceOf(file, pair);
   const isSame = (other: Shape) => other !== undefined && shapesOverlap(other, resource);
@@ -87,7 +90,8 @@ const releasesIn = onceFor((file: FileFacts): readonly Shape[] =>
 );
 
 /**
- * Whether a `del_lock` may release the resource of this `set_lock`. A `del_lock` in a file that does not parse may release any resource.
+ * Whether a `del_lock` may release the resource of this `set_lock`. If no `del_lock` is found, a possible one in a file that does not parse
+ * counts.
  */
 export function mayHaveDelLock(file: FileFacts, { args: [id] }: Call, project: ProjectFacts | undefined): boolean {
   const released = [...releasesIn(file), ...(project?.code.gatherCalling(':global.del_lock', releasesIn) ?? [])];

@@ -72,7 +72,7 @@ function substituteArguments(term: Term, args: readonly Term[]): Term {
   return { ...tuple, ...(constant !== undefined && { constant }), ...(parameter !== undefined && { first: parameter }) };
 }
 
-/** Returns the text of an argument when interpolated into a topic template, or `*` if unknown. */
+/** Returns the text of an argument in a topic template: `{n}` for the caller's parameter n, `*` if unknown. */
 const textOf = ({ constant, template, parameter }: Term = unknownTerm): string =>
   constant?.replace(/^:/, '') ?? template ?? (parameter === undefined ? '*' : `{${parameter}}`);
 

@@ -1,4 +1,4 @@
-/** Suggestions for process groups: from `:pg2` to `:pg`, starting the default scope, and processes of other nodes. */
+/** Suggestions for process groups: migrate from `:pg2` to `:pg`, start the default scope, or join and leave on the process's own node. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
@@ -53,7 +53,7 @@ function migrate(file: FileFacts, call: Call): TextEdit | undefined {
   return removeWithSpaceAfter(file, whole.range);
 }
 
-/** Runs `join` or `leave` on the node of each process. */
+/** Suggests running `join` or `leave` on the node of each process. `areMembers` means that the pids come from `get_members`. */
 export function onOwnNodeSuggestions(
   file: FileFacts,
   call: Call,

@@ -45,7 +45,9 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
   return suggestTemplate({ title, caveat }, addFunctionClause(file, def, own.join('\n')));
 }
 
-/** `call` is the call in the callback, and `to` is the `subscribe` call that it reaches. */
+/**
+ * Suggests subscribing in `mount/3`, or unsubscribing first. `call` is in the callback, and `to` is the `subscribe` call that it reaches.
+ */
 export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: CallSite): readonly Suggestion[] {
   const { path, range } = placeOf(to);
   const first = code.gatherIn(path, unsubscribeFirstIn).find(({ at }) => at === range.start)?.edit;

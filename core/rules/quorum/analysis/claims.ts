@@ -49,7 +49,7 @@ export function isThisNode(file: FileFacts, e: Expr): boolean {
 export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
   const patterns = patternIds(file);
   const claims = new Set(file.exprs.filter((e) => !patterns.has(e.id) && isClaim(file, e)));
-  // Also find role values that are computed away from their write, and states that have no keys.
+  // Also find claims whose role value is computed outside the write, or is stored in a state that is a tuple or a bare value.
   for (const module of file.modules.filter(isProcess)) {
     const isInitial = onceFor((value: Expr) => functionClauseOf(file, value)?.def.name === 'init');
     for (const write of writesIn(module, file)) {
@@ -67,7 +67,7 @@ export function claimsRunBy(file: FileFacts, code: Expr): readonly Expr[] {
   return claimsIn(file).filter((claim) => run.has(claim));
 }
 
-/** A new map records a role only if it is returned or stored. One that is only sent, such as a heartbeat, does not. */
+/** False for a new map that is neither returned nor stored, such as a heartbeat that is only sent. True for any other expression. */
 function isReturnedOrStored(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'map' || e.base) return true;
   const { open, isCut } = traceForward(file, { to: () => undefined }, [[e, []]]);

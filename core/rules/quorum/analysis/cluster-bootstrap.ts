@@ -15,7 +15,7 @@ export interface Bootstrap {
   readonly asked: Expr;
   /** The call that forms the cluster. */
   readonly forms: Call;
-  /** The sleep or timer that delays the check, if any. */
+  /** The sleep or timer that delays the check for other nodes, if any. */
   readonly waits: Call | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Leaders that are picked from the visible nodes. */
+/** Finds code that picks a leader from the visible nodes, such as `Enum.min([node() | Node.list()])`. */
 
 import { shrinkageOf } from '../../../analysis/nodes/visible-nodes';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -92,7 +92,10 @@ function picksOneItem(file: FileFacts, call: Call): boolean {
 const isMapped = (file: FileFacts, e: Expr): boolean =>
   dependenciesInFileOf(file, e).some((part) => part.kind === 'for' || (part.kind === 'call' && part.name === 'map'));
 
-/** Whether the list holds only reachable nodes: the visible nodes, members that are removed when lost, or part of `connected_nodes`. */
+/**
+ * Whether the list seems to hold the reachable nodes: it derives from the visible nodes, from members that are removed when lost, or from a
+ * `connected_nodes` variable.
+ */
 function isReachableNodeList(file: FileFacts, e: Expr, code?: Code): boolean {
   if (losesMembers(file, e)) return true;
   if (allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && !o.counted)) return true;

@@ -1,4 +1,4 @@
-/** Which nodes take part in the election of a module, and what besides their names decides it. */
+/** Determines which nodes take part in a module's election, and whether anything but node names decides it. */
 
 import { shrinkageOf, visibleNodesBehind } from '../../../analysis/nodes/visible-nodes';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
@@ -13,7 +13,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { guardKindOf } from './guard-operations';
 import { isOrderedWithSelf } from './takeovers';
 
-/** Whether only some of the connected nodes are candidates: those of a group, of one release, or with some name or role. */
+/** Whether the candidates may be a subset of the connected nodes: those of a group, of one release, or with some name or role. */
 export function electsAmongSubset(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
   const exprs = exprsIn(file, module);
   if (exprs.some((e) => selectsNodes(file, e))) return true;
@@ -30,7 +30,7 @@ export function electsAmongSubset(file: FileFacts, module: ModuleDef, project: P
   );
 }
 
-/** Whether every node runs exactly one instance of the server: it has no computed name and is not started conditionally. */
+/** Whether every node seems to run one instance of the server: it has no computed name and is not started conditionally. */
 export function runsOnEachNode(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
   const hasNameOfItsOwn = (e: Expr): boolean => {
     const name = e.kind === 'call' && /^GenServer\.start(?:_link)?$/.test(calledName(e)) ? keywordValue(e.args[2], 'name') : undefined;
@@ -113,7 +113,7 @@ function conditionalChildrenIn(file: FileFacts): readonly { readonly child: stri
 export function loopbackClusterOf(project: ProjectFacts | undefined): RelatedPlace | undefined {
   const joins = project?.code.gather([joinCallPattern], joinsIn) ?? [];
   const made = joins.every(({ name }) => name) ? joins.find(({ name }) => name?.includes('#{')) : undefined;
-  // A sign of clustering without a dot is not a call, so it comes from a clustering library or a deployment.
+  // A sign of clustering whose label has no dot is a library or a deployment setting rather than a call, so the cluster may span machines.
   if (!made || project?.signs.some(({ what }) => !what.includes('.'))) return undefined;
   return { message: 'All nodes run on one machine, and their number is not fixed.', path: made.path, range: made.range };
 }

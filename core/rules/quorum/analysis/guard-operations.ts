@@ -101,7 +101,10 @@ export const lockKind = (e: Expr): GuardKind => (calledName(e).startsWith(':glob
 
 const conditionalSql = /^\W{0,20}(?:UPDATE\s[\s\S]{1,2000}\sWHERE\s|INSERT\s[\s\S]{1,2000}\sON CONFLICT\b)/i;
 
-/** Whether the call takes a lock that is shared between nodes. A transaction counts only if it contains a conditional write. */
+/**
+ * Whether the call takes a lock that is shared between nodes. A lock around a function, such as a transaction, counts only if it is from
+ * `:global` or `Redlock`, or contains a conditional write.
+ */
 export function takesLock(file: FileFacts, call: Call): boolean {
   const lock = lockOf(file, call);
   if (!lock || lock.keeper === 'node') return false;
@@ -112,7 +115,7 @@ export function takesLock(file: FileFacts, call: Call): boolean {
   );
 }
 
-/** Whether the operation returns only once it has the lock. */
+/** Whether the operation blocks until it gets a lock that is shared between nodes. */
 export function waitsForLock(file: FileFacts, e: Expr): boolean {
   const lock = lockOf(file, e);
   return lock?.waits === true && lock.keeper !== 'node';

@@ -22,7 +22,10 @@ import { type GuardScope, guardOfStep, guardOfValue, guardOfWork } from './guard
 import { readsPlace, writesIn } from './state-writes';
 import { callersAndSendersOf, type Takeover, takeoverPathsIn } from './takeovers';
 
-/** Returns a guard if every claim that the takeover leads to has one, or if the role itself is guarded. */
+/**
+ * Returns the reason to suppress a takeover's finding: all its claims are guarded, the role itself is guarded, or the calls only sound like
+ * claims.
+ */
 export function guardOfTakeover(scope: GuardScope, { reason, site }: Takeover): RelatedPlace | undefined {
   const { file } = scope;
   const ways = takeoverPathsIn(file).filter((way) => way.reason === reason);
@@ -44,7 +47,7 @@ export function guardOfClaim(scope: GuardScope, claim: Expr, site = claim): Rela
   return guardOfStep(scope, claim, callers) ?? (claim.kind === 'call' ? guardOfWork(scope, claim) : undefined);
 }
 
-/** A guard that limits a leader after its election: one that decides a step-down, or that is checked together with the role. */
+/** Returns a guard that limits a leader after its election: one that decides a step-down, or that is checked together with the role. */
 export const guardOfRole = (scope: GuardScope, module: ModuleDef | undefined): RelatedPlace | undefined =>
   module && roleGuardsIn(scope)(module);
 

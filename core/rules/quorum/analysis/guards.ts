@@ -39,8 +39,8 @@ export interface GuardScope {
 }
 
 /**
- * Pseudo-selectors for the guard flow. Instead of an expression's value, they trace what decides whether it runs, returns, does its work,
- * or succeeds.
+ * Pseudo-selectors for `guardFlow` (this one and the next three). Instead of an expression's value, they trace what decides whether it
+ * runs, returns, does its work, or succeeds.
  */
 export const runsSelector: Selectors = ['#runs'];
 const returnsSelector: Selectors = ['#returns'];
@@ -67,7 +67,7 @@ export const guardFlow = defineFlow<FoundGuard>('guards', {
     if (aspect === returnsSelector[0]) return waitsForLock(file, e) && { kind: lockKind(e) };
     if (aspect === worksSelector[0]) return e.kind === 'call' && takesLock(file, e) && { kind: lockKind(e) };
     const kind = aspect === runsSelector[0] ? undefined : guardKindOf(file, e);
-    // Code that only asserts `:ok` does not expect its write to lose.
+    // A write that is only matched against `:ok` is not expected to lose to another node, so it is no guard.
     if (aspect === succeedsSelector[0] && (kind === 'conditional write' || kind === 'name registration')) return undefined;
     return kind && { kind };
   },
@@ -112,7 +112,10 @@ function runPreconditionsOf(file: FileFacts, e: Expr): readonly Part[] {
 
 const isRaiseExitOrThrow = (e: Expr): boolean => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e));
 
-/** Whether anything in the function may raise or block. Most functions cannot, which saves tracing into them at every call. */
+/**
+ * Whether the function may raise or wait for a lock, judged by explicit raises, asserting matches and unknown calls. Other functions need
+ * not be traced at every call.
+ */
 const mayRaiseOrBlock = onceFor((def: FunctionDef, file: FileFacts): boolean =>
   exprsRunBy(file, bodiesOf(def)).some(
     (e) =>

@@ -1,4 +1,4 @@
-/** Member sets that a module keeps itself, and from which it removes a node that is lost. */
+/** Recognizes member sets that a module maintains itself and from which it removes lost nodes. */
 
 import { isRemoval, runsOnMessage, shrinkageSpec } from '../../../analysis/nodes/visible-nodes';
 import { traceBack } from '../../../analysis/values/flow/backward';

@@ -118,7 +118,7 @@ export interface Field {
 const fieldsOf = (e: Expr | undefined): readonly Field[] =>
   pairsOf(e).flatMap(({ key, value }) => (key.kind === 'atom' ? { key: key.value, value } : []));
 
-/** The fields that `e` changes. */
+/** Returns the fields that `e` sets, as in `%{state | key: value}` or `Map.put(state, :key, value)`. */
 export function fieldsSetBy(file: FileFacts, e: Expr): readonly Field[] {
   if (e.kind === 'map') return e.base || tagOf(parentOf(file, e)) === 'noreply' ? fieldsOf(e) : [];
   if (e.kind !== 'call') return [];

@@ -1,4 +1,4 @@
-/** Takeovers: claims to lead that are made because the leader is silent, or because no better node is visible. */
+/** Finds takeovers: leadership claims made because the leader seems to be gone, or because no higher-ranked node is visible. */
 
 import { callPathsTo } from '../../../analysis/solver/call-paths';
 import { patternIds } from '../../../analysis/summaries/field-writes';
@@ -55,7 +55,7 @@ export interface Takeover {
   readonly reason: Expr;
 }
 
-/** How many callers are followed from a claim to its reason. */
+/** The maximum depth followed from a claim to its callers, and from a condition to its definitions. */
 const hopLimit = 3;
 
 /** Returns one takeover per distinct `reason`. */
@@ -184,7 +184,7 @@ function isLossMessage(message: Expr): boolean {
   );
 }
 
-/** The calls in a module that send this message after a delay. */
+/** Returns the module's calls that send this message after a delay. */
 export function timersFor(file: FileFacts, clause: FunctionClause, message: Expr): readonly Call[] {
   const tag = atomOrTagOf(message);
   return tag === undefined
@@ -336,7 +336,7 @@ export function bodyAround(file: FileFacts, site: Expr): { readonly branch?: Exp
   return { branch: around.branch, body: around.within.kind === 'clause' ? around.within.body : around.within };
 }
 
-/** The claim if it is in the code, or else the last call there that leads to it. */
+/** Returns `claim` if it is inside `code`, or else the last call in `code` that leads to the claim. */
 export function siteOf(file: FileFacts, code: Expr, claim: Expr): Expr | undefined {
   const parts = [...descendants(code)].reverse();
   return parts.includes(claim) ? claim : parts.find((e) => e.kind === 'call' && exprsRunBy(file, [e]).includes(claim));

@@ -1,4 +1,4 @@
-/** Adds a retry to an election that runs at boot. A node starts without its peers, so a quorum check refuses that first election. */
+/** Adds a retry to an election that runs at boot. A node starts without its peers, so that first election would fail a quorum check. */
 
 import { someCallPath } from '../../../analysis/solver/call-paths';
 import { calledFunction } from '../../../analysis/values/data-flow';

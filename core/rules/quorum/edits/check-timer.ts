@@ -89,7 +89,10 @@ export function isPeriodic(file: FileFacts, e: Expr, site?: Expr): boolean {
   );
 }
 
-/** Adds clauses for timers that fire after a role change, so that they neither crash the server nor keep a former leader working. */
+/**
+ * Adds clauses for timers that fire after a role change, so that they neither crash the server nor keep a former leader working.
+ * `promotion` is the code that runs on becoming leader.
+ */
 export function leftoverTimerEdits(
   file: FileFacts,
   module: ModuleDef,
@@ -106,7 +109,7 @@ export function leftoverTimerEdits(
   const ignored = `do: {:noreply, state${timeout ? `, ${codeOf(file, timeout.range)}` : ''}}`;
   const isSelective = ({ clause: { guard, patterns } }: FunctionClause): boolean =>
     guard !== undefined || patterns.slice(1).some((pattern) => [...descendants(pattern)].some((e) => e.kind === 'atom' && !isKey(file, e)));
-  // The role's value counts only in a comparison or a clause. In `{:leader, node()}` it is just a message tag.
+  // The leader atom counts as a role check only in a comparison or a clause head. In `{:leader, node()}` it is just a message tag.
   const asksForRole = (e: Expr): boolean =>
     e === value ||
     (place.kind === 'field'

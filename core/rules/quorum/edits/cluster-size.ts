@@ -63,7 +63,10 @@ interface SizeCandidate {
   readonly needsVariable?: boolean;
 }
 
-/** Treats any name but `cluster_size` as a guess for the user to confirm: `:members` may be a team's, and `replica_count` a key's. */
+/**
+ * Treats any name but `cluster_size` as a guess for the user to confirm: `:members` may list a team, and `replica_count` may count copies
+ * of a key.
+ */
 function sizeFrom({ name, code, needsVariable = false }: SizeCandidate, isLocal: boolean): ClusterSize {
   const isGuess = name !== 'cluster_size';
   const requests = [
@@ -211,7 +214,7 @@ export interface QuorumCheck {
    * variable.
    */
   call(nodes?: string, size?: string): string;
-  /** Code for the nodes that reply now. */
+  /** Elixir code that lists the nodes that currently reply. */
   readonly reachable: string;
   readonly definition: string;
   /** Whether an earlier edit already added the function to the module. */

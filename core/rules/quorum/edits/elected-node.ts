@@ -22,8 +22,8 @@ export interface Election {
 }
 
 /**
- * The 2.5 s is the worst case: a leader is cut off at the start of a round that it still wins (1 s), pauses (0.5 s), and loses the next
- * round (1 s).
+ * 2.5 s is the worst case: a leader is partitioned at the start of a voting round that it still wins (1 s), pauses (0.5 s), and loses the
+ * next round (1 s).
  */
 const handoverComment = '# A cut-off leader steps down within 2.5 seconds, so its successor waits for three.';
 
@@ -44,7 +44,7 @@ export function generateElection(
   const [elected, publish, hold, count] = [fresh('elected_node'), fresh('publish_claim'), fresh('hold_election'), fresh('count_votes')];
   const [parameters, argument] = size.isLocal ? ['(cluster_size)', size.code] : ['', ''];
   const votes = `${count}${parameters || '()'}`;
-  // Number the claims so that the same `min` or `max` picks both the best claim and the preferred node name.
+  // Number the three ranks (leads, has led, never led) so that one `min` or `max` picks both the best rank and the preferred node name.
   const [pick, first, leads, never, afterwards] = prefersHigherNames(file, module)
     ? ['Enum.max', 'highest', '2', '0', 'min']
     : ['Enum.min', 'lowest', '0', '2', 'max'];
@@ -78,8 +78,8 @@ export function generateElection(
     end
 
     ${quorum.definition}`;
-  // Timer messages would keep resetting the `GenServer` timeout, so such a follower gets no periodic check and sleeps during the takeover
-  // instead.
+  // If the module uses a `GenServer` timeout, periodic messages would keep resetting it. Followers then get no periodic check, and sleep
+  // during the takeover instead.
   if (serverTimeoutOf(file, module)) {
     const definitions = elixir`
       ${handoverComment}

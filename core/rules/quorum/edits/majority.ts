@@ -59,7 +59,7 @@ const mustExceed = ({ operator, refuses }: QuorumComparison): boolean => /^[<>]$
  */
 export function majorityFix(file: FileFacts, comparison: QuorumComparison, project: Project): Fix | undefined {
   const { operatorRange, bound } = comparison;
-  // The number may also limit how many nodes are asked, and then one more reply would never arrive.
+  // Give up if the threshold has other uses: it may also limit how many nodes are asked, so that the extra reply would never arrive.
   if (usesOfNumber(file, bound, project, comparison.expr).some((use) => use === 'other' || use === 'index')) return undefined;
   if (canAppendPlusOne(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
     return { title: 'Require one more than half', edits: [insertAt(bound.range.end, ' + 1')] };

@@ -1,4 +1,4 @@
-/** The suggestion for leadership that goes to whoever registers a `:global` name first. */
+/** Suggests a majority check for an election that the first process to register a `:global` name wins. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
@@ -18,8 +18,8 @@ import { promotionAt, startsWork } from './promotion';
 import { holdsLeaderName, type RoleSlot, slotsWrittenBy } from './role';
 
 /**
- * Suggests adding a majority check to every read of the role. The name still selects one process on each side of a partition. This covers a
- * cut-off leader, and needs no retry after the partition.
+ * Suggests adding a majority check to every read of the role. The name still selects one process per side of a partition, but the one in
+ * the minority stops acting as leader, and no retry is needed afterwards.
  * Not offered if a pattern or a `when` guard reads the role, or if the winner starts work immediately.
  */
 export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: ProjectFacts | undefined): readonly Suggestion[] {

@@ -63,7 +63,7 @@ export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: NodePick, p
     if (e.kind !== 'binary' || e === pick.at || (parent?.kind === 'clause' && parent.guard === e)) return undefined;
     const isNegated = e.operator.startsWith('!');
     const negation = check.includes(' and ') ? `not (${check})` : `not ${check}`;
-    // The comparison comes first, so that only the first node asks the others.
+    // Put the comparison first, so that it short-circuits and only the picked node probes the others.
     const code = `${codeOf(file, e.range)} ${isNegated ? `or ${negation}` : `and ${check}`}`;
     const needsParentheses = parent?.kind === 'binary' && isNegated && !/[(]\s*$/.test(file.text.slice(parent.range.start, e.range.start));
     return replaceCode(file, e.range, needsParentheses ? `(${code})` : code);

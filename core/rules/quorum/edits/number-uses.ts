@@ -12,9 +12,10 @@ import { calledName, children, type Expr } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 
 /**
- * - `reached`: a count must be at least the number.
- * - `exceeded`: a count must be greater.
- * - `index`: a zero-based index.
+ * How a number is used:
+ * - `reached`, `exceeded`, `equalled`: a count must be at least, above, or equal to the number.
+ * - `halved`, `added to`: as an operand of that arithmetic.
+ * - `index`: as a zero-based index.
  * - `other`: any use that is not understood.
  */
 export type NumberUse = 'reached' | 'exceeded' | 'equalled' | 'halved' | 'added to' | 'index' | 'other';
@@ -35,7 +36,7 @@ export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFact
 
 type LocalUse = NumberUse | { readonly returnedBy: string };
 
-/** All comparisons with one named quorum share this trace. */
+/** Traces where a number flows. Memoized, because all comparisons with one named quorum need the same trace. */
 const traceOf = onceFor((number: Expr, file: FileFacts): ForwardTrace<LocalUse> => traceForward(file, numberFlow, [[number, []]]));
 
 const usesAlong = ({ sinks, isCut }: ForwardTrace<LocalUse>, except?: Expr): readonly LocalUse[] =>
@@ -79,7 +80,7 @@ const readsOfKey = onceFor((reads: readonly Expr[], file: FileFacts): readonly P
 
 const readsIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => nameReadBy(file, e)));
 
-/** The name is `@name` for an attribute, and `.name` for a key that is looked up or matched. */
+/** Returns `@name` if `e` reads an attribute, or `.name` if it looks up or matches a key. */
 function nameReadBy(file: FileFacts, e: Expr): string | undefined {
   if (e.kind === 'attribute') return `@${e.name}`;
   if (e.kind === 'field') return `.${e.name}`;

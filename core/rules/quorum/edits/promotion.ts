@@ -43,7 +43,10 @@ export function startsWork(file: FileFacts, module: ModuleDef, run: ReadonlySet<
   );
 }
 
-/** Whether the call leaves nothing behind that a step-down would have to stop: it computes, logs, sends a message or sets a timer. */
+/**
+ * Whether the call seems to leave nothing that a step-down would have to stop: it computes, logs, stores, sends a message or sets a timer.
+ * Local calls pass, as their bodies are checked separately.
+ */
 function needsNoUndoing(file: FileFacts, call: Call): boolean {
   if (calledFunction(file, call) || storeWriteOf(call)) return true;
   const [target, ...rest] = call.args;
@@ -57,7 +60,7 @@ function needsNoUndoing(file: FileFacts, call: Call): boolean {
   );
 }
 
-/** Whether the call only computes or logs. */
+/** Whether the call is to a standard module such as `Enum`, `Logger` or `Node`, other than `send`, `spawn`, `apply` or `exit`. */
 export const onlyComputesOrLogs = (call: Call): boolean =>
   /^(?:Kernel|Logger|IO|Enum|List|Map|MapSet|Keyword|Node)$/.test(call.module ?? '') && !/^(?:send|spawn|apply|exit)/.test(call.name);
 

@@ -1,4 +1,4 @@
-/** Finds where a promotion stores the role, and generates code that tests, sets and clears it. */
+/** Finds where a new leader stores its role, and generates code that tests, sets and clears it. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { parameterBehind } from '../../../analysis/values/bindings';
@@ -10,8 +10,8 @@ import { isLeaderName, isSelf, isThisNode, writesRole } from '../analysis/claims
 import { stateVariableNamesOf, type Write, type WriteTarget, writesIn } from '../analysis/state-writes';
 
 /**
- * A location that records whether this node leads, with code to read it and its values on a leader and on a follower. The code uses only
- * the variable `state`, and in `following` also `leader`.
+ * A location that records whether this node leads. `read` is Elixir code that reads it, and `leading` and `following` are code for its
+ * value in each role. All may use the variable `state`; `following` may also use `leader`.
  */
 export interface RoleSlot {
   readonly write: Write;

@@ -27,7 +27,7 @@ import { holdsLeaderName, holdsPid, type RoleSlot, roleTestCode, roleWriteCode, 
 
 export interface StepDown {
   readonly edits: readonly TextEdit[];
-  /** The edit to the promotion's statements, if they need one. */
+  /** The edit to the statements that run on becoming leader, if they need one. */
   readonly promotion?: TextEdit | undefined;
 }
 
@@ -37,8 +37,8 @@ type CondArm = readonly [condition: string, body: string];
 const unchangedStateCode = '{:noreply, state}';
 
 /**
- * Returns the step-down edits for a `GenServer`. Undefined unless a node can lead again afterwards: through the module's own timeout for a
- * silent leader, or because a takeover changes only the role, which the check can write.
+ * Returns the step-down edits for a `GenServer`, or undefined if no node could lead again afterwards. That needs either the module's own
+ * timeout for a silent leader, or a takeover that only writes the role, which the periodic check can do itself.
  */
 export function stepDownOf(
   file: FileFacts,

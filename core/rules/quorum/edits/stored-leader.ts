@@ -13,7 +13,7 @@ import { runsOnLeader } from '../analysis/step-downs';
 import { atomsSentIn, checkEdits, checkMessageOf, isPeriodic, scheduleCheckCode, serverTimeoutOf } from './check-timer';
 import { onlyComputesOrLogs } from './promotion';
 
-/** One write for each place in which a `GenServer` keeps a role or a leader that depends on `e` or `other`. */
+/** Returns one write per location in which a `GenServer` stores a role or leader that depends on `e` or `other`. */
 export function roleWritesDependingOn(file: FileFacts, e: Expr, other?: Expr): readonly Write[] {
   const module = moduleOf(file, e);
   if (!module?.behaviours.includes('GenServer')) return [];

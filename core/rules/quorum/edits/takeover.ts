@@ -38,8 +38,8 @@ type Project = ProjectFacts | undefined;
 type Takeovers = readonly [Takeover, ...Takeover[]];
 
 /**
- * Returns the complete suggestion first, if it can be generated. The others only guard the takeover, and leave a `leader-never-steps-down`
- * finding.
+ * Returns the suggestion with both a quorum check and a step-down first, if it can be generated. The others add only the quorum check, and
+ * leave a `leader-never-steps-down` finding.
  */
 export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: Project): readonly Suggestion[] {
   const clause = functionClauseOf(file, takeover.site);
@@ -57,7 +57,7 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   ].filter(({ length }) => length > 0);
   const { module } = clause.def;
   const mayBreakTie = whole.length === 0 && !ranksNodes(file, takeovers) && mayElectByNodeName(file, module, project);
-  // In a process, offer the tie-break last: if the lowest node misses the failure, no node takes over.
+  // In a process, list the "lowest node takes over" variant last: if that node misses the failure, no node takes over.
   const tieBreaks = !mayBreakTie ? [false] : isProcess(module) ? [false, true] : [true, false];
   return [...whole, ...tieBreaks.flatMap((breaksTie) => quorumGuardSuggestions(file, clause, takeovers, size, breaksTie))];
 }
@@ -88,7 +88,7 @@ export function stepDownSuggestions(file: FileFacts, [gate]: readonly QuorumGuar
   const own = functionClauseOf(file, check);
   const site = own && siteOf(file, own.clause, claim);
   if (!own || !site) return [];
-  // A takeover that calls this function is covered by its quorum check.
+  // Skip takeovers that call the function with the quorum check, as it covers them too.
   const [, ...others] = withSiblingTakeovers(file, { claim, site, reason: check });
   const isCaller = (other: Takeover): boolean => exprsRunBy(file, [other.site]).includes(site);
   const { reason = check } = takeoversIn(file).find((other) => other.claim === claim) ?? {};
@@ -256,7 +256,7 @@ function guardTakeoverEdits(
   return [...bindStateEdits(clause, fallback), replaceCode(file, range, [guarded, otherwise, 'end'].filter(Boolean).join('\n'))];
 }
 
-/** Whether the branch does nothing, and so also suits a node that may not take over. */
+/** Whether the branch is absent or just returns a value, so that it also suits a node that fails the quorum check. */
 const isNoOpBranch = (branch: Expr | undefined): boolean =>
   !branch || (statementsOf(branch).length === 1 && resultsOf(branch).every((end) => !containsKind(end, 'call', 'map')));
 

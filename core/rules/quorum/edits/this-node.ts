@@ -15,7 +15,7 @@ import { usesOfNumber } from './number-uses';
 
 const title = 'Count this node too';
 
-/** Returns a fix that adds this node to a count of all visible nodes. */
+/** Returns a fix that adds this node to a count of the other visible nodes. `others` are further edits to include. */
 export function thisNodeFix(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix | undefined {
   const [nodes] = visibleNodesOf(file, count);
   const counted = count.kind === 'call' ? count : definitionOf(file, count, 1);

@@ -61,7 +61,10 @@ function isGuarded(code: Code, process: string, { path, range }: Place, isGivenS
     .some(({ tested, skipsProduction }) => skipsProduction || (isGivenState && tested.isGiven) || readsLastingState(code, process, tested));
 }
 
-/** Runs `search` from a call in a start callback, skipping paths guarded by a check for the first start. */
+/**
+ * Runs `search` from a call in a start callback. Skips paths that run only outside production, or behind a test of state that outlives the
+ * process (taken as a first-start check).
+ */
 export function findOnEveryStart(search: CallSearch, code: Code, start: CallSite): CallSite | undefined {
   const process = start.function.module;
   const first = { site: start, hops: maxCallDepth, isGivenState: false };
@@ -73,7 +76,7 @@ export function findOnEveryStart(search: CallSearch, code: Code, start: CallSite
     const { args } = stepAt(site);
     const calls = args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
     const isGivenState = readsLastingState(code, process, { ...mergeCompositions([]), calls });
-    // A multi-clause function that receives lasting state is assumed to check it in its clause heads.
+    // Assume that a multi-clause function tests, in its clause heads, any argument read from state that outlives the process.
     return calleesOf(code, stepAt(site))
       .flatMap((fn) => (isGivenState && fn.heads.length > 1 ? [] : callSitesInFunction(fn)))
       .filter((inner) => inner.function.callback || isClauseFor(inner.function, stepAt(inner).clause, args))

@@ -43,7 +43,7 @@ export function isRepo(call: Call): boolean {
 
 export const readsOneRow = (call: Call): boolean => isRepo(call) && libraryFunctions.get(`Ecto.Repo.${call.name}`)?.oneRow === true;
 
-/** Whether the step is a repo call that satisfies `does`. If `repo` is given, calls on other repo modules are excluded. */
+/** Whether the step is a repo call that satisfies the predicate `does`. If `repo` is given, calls on other repo modules are excluded. */
 function isWrite({ calls }: Step, does: (call: FunctionReference) => boolean, repo?: string): boolean {
   const { module, name } = splitName(calls);
   return does({ module, name }) && (module === 'repo' || (repo === undefined ? libraryModuleOf(module) === 'Ecto.Repo' : module === repo));
@@ -54,7 +54,7 @@ const changesExistingRows = (call: FunctionReference): boolean => hasAnyEffect(c
 
 export interface PreCommitEffect {
   readonly kind: 'answered in transaction' | 'cleared in transaction' | 'told in transaction' | 'cleared before write';
-  /** `at` is the call in this file. `does` is the invalidation or broadcast that it reaches. */
+  /** `at` is the call in this file. `does` is the invalidation or broadcast that it reaches, and is absent for an HTTP response. */
   readonly at: Call;
   readonly does?: CallSite;
   /** The body of the transaction. */
@@ -106,7 +106,7 @@ const uncommittedWriteSearch = (code: Code, repo: string, does: typeof insertsOr
 const findCacheClear = (code: Code, file: FileFacts, e: Expr) =>
   cacheWords.some(code.mentions) ? findInExpr(libraryCacheClearSearch, code, file, e) : undefined;
 
-/** Text prefilter that matches every file containing a transaction. */
+/** Text prefilter for files that may contain a transaction. */
 export const transactionText = /[Rr]epo\.transact|\bMulti\b/;
 
 export function mayHavePreCommitEffect({ text, reaches }: UnparsedFile, { code }: ProjectFacts): boolean {
@@ -132,7 +132,7 @@ export function preCommitEffectsIn(file: FileFacts, project: ProjectFacts | unde
       const does = findCacheClear(code, file, at) ?? findInExpr(ownCacheClearSearch, code, file, at);
       const told = does ? undefined : findInExpr(telling, code, file, at);
       if (!does && !told) continue;
-      // Inserts do not matter for an invalidation: a new row cannot be cached yet.
+      // Ignore inserts for an invalidation: a new row is unlikely to be cached yet.
       const matters = does ? changesExistingRows : insertsOrChangesRows;
       const isHeld = (e: Expr | undefined) => e && findInExpr(uncommittedWriteSearch(code, repo, matters), code, file, e);
       const writesInStep = (step: Call) => (step.name === 'run' ? isHeld(step.args[2]) : matters(step));

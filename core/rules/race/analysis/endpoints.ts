@@ -28,7 +28,7 @@ import { namedTablesOf } from './stores';
 const usesOneOf = (code: Code, module: string, used: readonly string[]): boolean =>
   code.moduleNamed(module)?.uses.some((use) => used.includes(use.module)) ?? false;
 
-/** The module that takes the requests, if the child is an endpoint or a web server. */
+/** Returns the module that handles requests, if the child is an endpoint or a web server. */
 export function requestHandlerOf(code: Code, { module, plug }: Spec): string | undefined {
   if (web.webServers.includes(module)) return plug;
   return code.gatherAt(module, routesIn).some((each) => each.module === module && each.isEndpoint) ? module : undefined;
@@ -96,7 +96,7 @@ export interface ChildUse extends Place {
   readonly isVital: boolean;
 }
 
-/** A place where a request, a channel or a LiveView fails while the child is not running. */
+/** Finds a place where a request, channel or LiveView would fail while the child is not running. */
 export function findChildUse(project: ProjectFacts, served: EndpointRoutes, spec: Spec): ChildUse | undefined {
   const { code } = project;
   const name = nameOf(spec);
@@ -149,7 +149,8 @@ function pubSubOf({ config }: ProjectFacts, endpoint: string): string | undefine
 export const callsWhereis = ({ steps }: Summary): boolean => steps.some(({ calls }) => /(?:^|\.)whereis$/.test(calls));
 
 /**
- * Whether the caller survives a missing process. `GenServer` and `Agent` calls exit and need `catch`; others raise, so `rescue` is enough.
+ * Whether the caller survives a missing process: the call runs in another process, or is caught. `GenServer` and `Agent` calls exit and
+ * need `catch`; for others `rescue` is enough.
  */
 const toleratesMissingProcess = (call: Step): boolean =>
   runsInOtherProcess(call) || call.under.includes('catch') || (call.under.includes('rescue') && !/^(?:GenServer|Agent)\./.test(call.calls));
@@ -207,6 +208,6 @@ export const isSlowToStart = (code: Code, { module }: Spec): boolean =>
 export const isDrainer = (code: Code, { module }: Spec): boolean =>
   web.draining.test(module) || reaches(code, module, ['terminate'], web.draining);
 
-/** Whether an application stops taking requests in `prep_stop/1`, which runs before any child is stopped. */
+/** Whether an application seems to drain requests in `prep_stop/1`, which runs before any child is stopped. */
 export const drainsFirst = (code: Code): boolean =>
   code.filesWith(['prep_stop']).some(({ modules }) => modules.some(({ name }) => reaches(code, name, ['prep_stop'], web.draining)));

@@ -1,4 +1,4 @@
-/** Finds ETS claims: a row is read in one state and then set to another, even if its state has changed in between. */
+/** Finds non-atomic ETS claims: code checks a row's state (say `:free`), then sets another without checking that it is unchanged. */
 
 import type { Code } from '../../../analysis/summaries/project-code';
 import { pathOf } from '../../../analysis/values/bindings';
@@ -34,7 +34,8 @@ export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
       const columns = rowWrittenBy(code, file, write)?.columns;
       return columnTestsBefore(file, read, write).some(([at, state]) => {
         const [old, value] = [constantOf(file, state), columns?.get(at)];
-        // After a lookup by key, the write is a claim only if it stores an owner, or the caller learns whether it won.
+        // After a lookup by key, count the write only if it stores a non-constant value, such as an owner, or the function returns success
+        // or failure.
         if (read.name === 'lookup' && constantOf(file, value) !== undefined && !returnsSuccessAndFailure(clause.clause.body)) return false;
         return at > 0 && value && /^:(?!_$|"?\$)/.test(old ?? '') && constantOf(file, value) !== old && !dependsOn(file, value, read);
       });

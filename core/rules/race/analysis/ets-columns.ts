@@ -22,7 +22,7 @@ import {
   tupleItems,
 } from '../../../elixir/ir';
 
-/** The value of a column as it was read, or that plus or minus an amount. */
+/** An ETS column that a value was read from. `step` is the amount added or subtracted since, if any. */
 export interface Column {
   /** The index in the row. */
   readonly at: number;

@@ -41,7 +41,7 @@ const startsWork = (call: Call): boolean =>
   workStartingFunctions.test(calledName(call)) ||
   /(?:^|\.)Repo\.insert!?$/.test(calledName(call));
 
-/** Returns the consequence of two callers both finding the row missing, or undefined if the second insert is harmless. */
+/** Returns the consequence of two callers both finding the row missing, or undefined if no harm is recognized. */
 export function harmOf(
   file: FileFacts,
   { insert, table, absent, present }: ConditionalInsert,

@@ -19,7 +19,9 @@ export function isCounter(file: FileFacts, update: LostUpdate): boolean {
   return isSumOf(file, write.value, read.call) && !isRate(file, update) && (onlyAdds(file, update) || isComparedBeforeWrite(file, update));
 }
 
-/** Whether every written column derives from the read and is not a map, as with sums and unchanged copies. */
+/**
+ * False if the write inserts a row with a column that is a map or does not derive from the read. `:ets.update_counter` cannot write those.
+ */
 function onlyAdds(file: FileFacts, { read, write }: LostUpdate): boolean {
   const row = write.call.args[1] && definitionOf(file, write.call.args[1]);
   if (write.call.name !== 'insert' || row?.kind !== 'tuple') return true;

@@ -1,4 +1,4 @@
-/** Reads and writes that look like a lost update and lose nothing. */
+/** Recognizes read-then-write pairs that look like lost updates but are harmless. */
 
 import { enclosingRunnersOf, summaryAround } from '../../../analysis/calls/call-graph';
 import { lastPart } from '../../../analysis/sources/project-sources';

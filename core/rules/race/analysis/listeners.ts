@@ -1,4 +1,4 @@
-/** The subscribers that read rows when they receive a broadcast. */
+/** Finds subscribers that query the database when they receive a broadcast. */
 
 import { type CallSite, callSitesInFunction, leadsToEffect, placeOf, stepAt } from '../../../analysis/calls/call-graph';
 import { rowReadEffects } from '../../../analysis/stores/local-caches';

@@ -1,4 +1,4 @@
-/** Whether code outside of a critical section writes the same data. */
+/** Determines whether code outside a critical section writes the same data. */
 
 import { type CallSite, callersOfFunction, callSiteOf, callSitesInFunction, placeOf, stepAt } from '../../../analysis/calls/call-graph';
 import { nounOfWrite } from '../../../analysis/stores/operations';
@@ -8,7 +8,10 @@ import type { FileFacts } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { contains, type Range } from '../../../text/positions';
 
-/** Whether a call outside `section` writes to the same store, possibly to the same table and key. Ignores start-up code. */
+/**
+ * Whether a call outside `section` writes to the same store, and may use the same table and key. Ignores start-up code, unused private
+ * functions and writes under `:global.trans`.
+ */
 export function hasOtherWriter(code: Code, file: FileFacts, write: Call, section: Range): boolean {
   const site = callSiteOf(file, write);
   if (!site) return false;

@@ -26,9 +26,9 @@ export interface RepeatedEffect {
   readonly at: Call;
   /** Set if the effect adds to a field of a row. */
   readonly isSum?: true;
-  /** Set if the effect makes a payment or a delivery. */
+  /** What is at risk (money, stock), if the effect makes a payment or a delivery. */
   readonly stake?: Stake;
-  /** Whether the external system rejects the second request. */
+  /** Whether the external system is expected to reject the second request. */
   readonly isRefused?: boolean;
 }
 
@@ -88,8 +88,8 @@ const idempotenceMarkers = /on_conflict|exists\?|idempoten/;
 const deliveryWords = /^(?:fulfil+(?:ment)?|ship|shipments?)$/;
 
 /**
- * Returns the stake if the callee is a project function named after paying or delivering, and every call inserts a row, increments a field
- * or calls an external system.
+ * Returns what is at risk if the callee is a project function named after paying or delivering. It must reach an insert, an increment or an
+ * external request, and show no sign of being idempotent.
  */
 function stakeOfStep(code: Code, site: CallSite, wrapper: Call | undefined): Stake | undefined {
   const called = wrapper ? `${wrapper.module}.${wrapper.name}` : stepAt(site).calls;
@@ -136,8 +136,8 @@ const paymentStateWords =
   /^(?:paid|payments?|payouts?|refund(?:ed|s)?|purchases?|checkout|charged?|withdrawals?|redeem(?:ed)?|redemptions?)$/;
 
 /**
- * Describes a transition as a race. If the repeated effect has no stake, derives one from the row: it is a payment, or is being assigned an
- * owner.
+ * Describes a state transition as a race. If the repeated effect has no `stake` (what is at risk), infers one from the row: it is a
+ * payment, or is being assigned an owner.
  */
 export function raceOf(
   file: FileFacts,
@@ -163,7 +163,7 @@ export function raceOf(
   return { write: update, field, stake: twice?.stake ?? (twice?.isRefused ? undefined : ofRow), meets };
 }
 
-/** Returns the stake of a duplicate row, if it is a payment or is inserted along with a payment or delivery. */
+/** Returns what a duplicate row puts at risk, if it is a payment or is inserted along with a payment or delivery. */
 export function stakeOfInsert(
   file: FileFacts,
   project: ProjectFacts | undefined,

@@ -1,4 +1,4 @@
-/** Ecto: rows that are inserted because none was found. */
+/** Finds Ecto inserts that run because an earlier lookup found no row. */
 
 import { calleesOf, enclosingRunnersOf } from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
@@ -88,7 +88,7 @@ function insertInHelper(code: Code, file: FileFacts, helper: Callee, schema: str
   return first && 'raises' in first ? first : undefined;
 }
 
-/** Returns, per function, the lookup whose result it returns, and all its lookups and inserts. */
+/** Returns, per function, its lookups and inserts (`accesses`), and the lookup that is its only result, if any (`search`). */
 const accessesIn = (file: FileFacts) =>
   perFunction(file, (def) => {
     const [only, other] = resultsOfFunction(def).map((e) => (e.kind === 'call' && e.name === 'preload' ? e.args[0] : e));

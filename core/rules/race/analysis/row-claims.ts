@@ -28,7 +28,7 @@ interface ClaimSearch extends Pick<Transition, 'field' | 'value'> {
   readonly hops: number;
 }
 
-/** The step before `e` that succeeds only if `update_all` has moved the row out of its old state. */
+/** Finds a claim before `e`: a step that succeeds only if an `update_all` has moved the row out of its old state. */
 export const claimBefore = (file: FileFacts, { row, field, value }: Transition, e: Expr): Expr | undefined =>
   file.text.includes('update_all')
     ? followsClaim({ file, field, value, isRow: (other) => sameValue(file, other, row), hops: 2 }, e)
@@ -95,8 +95,8 @@ function hasClaim(search: ClaimSearch, multi: Expr | undefined): boolean {
 }
 
 /**
- * Whether the call is an `update_all` that selects the row by id, under a condition that is false after this update and after the later
- * one.
+ * Whether the call is an `update_all` that selects the row by id, under a condition that is false both for the value it sets and for the
+ * value that the transition sets later.
  */
 function isClaim({ file, field, value: last, isRow }: ClaimSearch, { name, args: [query, updates] }: Call): boolean {
   const set = name === 'update_all' ? keywordValue(keywordValue(updates, 'set'), field) : undefined;
@@ -116,6 +116,6 @@ function isClaim({ file, field, value: last, isRow }: ClaimSearch, { name, args:
   );
 }
 
-/** The calls that a value went through as the first argument, the last first. */
+/** Returns the calls of the pipeline that produces the value, in reverse order. Follows first arguments and variables. */
 const pipelineOf = (file: FileFacts, value: Expr | undefined): readonly Call[] =>
   [...reachedFrom([value], (e) => [e?.kind === 'call' ? e.args[0] : boundTo(file, e)])].filter((e) => e?.kind === 'call');

@@ -15,14 +15,14 @@ import { checksOf, readsField } from './row-checks';
 
 export type ExprInFile = readonly [e: Expr, file: FileFacts];
 
-/** Whether code sets a field of the struct in memory, which a reload would overwrite. A reload keeps the fields in `kept`. */
+/** Whether code may set a field of the struct in memory, which a reload would overwrite. A reload keeps the fields in `kept`. */
 export const isChangedInMemory = (code: Code, rows: readonly ExprInFile[], kept: readonly string[] = []): boolean =>
   isSetInMemory(code, rows, (field) => !kept.includes(field));
 
 export const isSetInMemory = (code: Code, rows: readonly ExprInFile[], isWanted: (field: string) => boolean): boolean =>
   mayBeInHistory(code, rows, ([e]) => fieldsSetBy(e).some((field) => field === undefined || isWanted(field)));
 
-/** Whether a caller tests the field before it passes the row on. A lock in the callee leaves that check stale. */
+/** Whether a caller may test the field before it passes the row on. A lock in the callee leaves that check stale. */
 export function isCheckedByCaller(code: Code, row: ExprInFile, field: string): boolean {
   return mayBeInHistory(code, [row], ([e, file]) => {
     const call = parentOf(file, e);
@@ -86,10 +86,10 @@ function mayBeInHistory(code: Code, rows: readonly ExprInFile[], matches: (step:
 const isInMap = (path: Selectors): boolean => path.some((selector) => selector.startsWith('.'));
 
 /**
- * Traces a row back to its nearest modifications. Also stops at parameters, because an edit must consider more callers than the solver
+ * Traces a row back to its nearest modifications. Also stops at parameters, because an edit must consider more callers than the flow solver
  * follows.
- * Once the trace passes through a map field it drops the wildcard, and struct literals no longer count: a form keeps a new struct under the
- * same key as the stored row, but never updates it.
+ * If the row was read from a map field, such as an assign, struct literals do not count: a form keeps a new struct under the same key as
+ * the stored row, but never updates it.
  */
 const rowModificationFlow = defineFlow('row changes', {
   frames: 8,

@@ -89,7 +89,7 @@ function falsifiedBy(file: FileFacts, project: ProjectFacts | undefined, field: 
   };
 }
 
-/** Whether a condition of a query no longer holds of a row once its field is set. */
+/** Whether a query condition becomes false for a row once `field` has the value `set`. */
 export const isFalsifiedBy = (file: FileFacts, condition: Expr, field: string, set: string | undefined): boolean =>
   falsifiedBy(file, undefined, field, set)(rowConditionOf(file, condition, true), () => true, 0);
 

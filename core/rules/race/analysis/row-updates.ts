@@ -68,7 +68,7 @@ const passesSpendableSum = (file: FileFacts, { args: [, given] }: Call): boolean
     return !isCount && addendsOf(file, e).some(({ field }) => isSpendable({ field, isMoney: false }));
   });
 
-/** The call that reads a row: of a repository, a step of an `Ecto.Multi`, or `Accounts.get_user!(id)`. */
+/** Returns the call that loads the row: a repo call, an `Ecto.Multi.one` step, or a function such as `Accounts.get_user!(id)`. */
 export function readOf(code: Code, file: FileFacts, row: Expr): Call | undefined {
   const reads = (call: Call): boolean => {
     if (isRepo(call)) return readsOneRow(call) || /^(?:fetch|reload)/.test(call.name);
@@ -85,7 +85,10 @@ export function readOf(code: Code, file: FileFacts, row: Expr): Call | undefined
 export const readsOf = (file: FileFacts, row: Expr): readonly Expr[] =>
   [...dependenciesOf(file, row)].filter((e) => e.kind === 'call' || bindingOf(file, e)?.source.from === 'argument');
 
-/** Whether the row comes from a parameter or field. It is assumed to be a loaded row, since code would not add to one it had just built. */
+/**
+ * Whether the row comes from a parameter or field. It is then assumed to be loaded from the database, since code rarely increments a newly
+ * built struct.
+ */
 const isPassedIn = (file: FileFacts, row: Expr): boolean => comesOnlyFrom(file, row, 'parameter', 'field');
 
 /** Whether the row is an association such as `drop.prize`, loaded with its parent. Excludes fields of an `Ecto.Multi` result. */
@@ -169,7 +172,7 @@ const updateFlow = defineFlow('row updates', {
   },
   inside(file, def, path) {
     const [[part, route], hops] = [path, Number(path[2]) - 1];
-    // A change that only some branches make is left out.
+    // If the helper has several results, continue at its first parameter, ignoring changes that only some branches may make.
     if (part !== 'updates')
       return withPath(resultsOfFunction(def)[1] ? [def.clauses[0]?.clause.patterns[0]] : resultsOfFunction(def), path);
     const calls = followedCallsIn(def, file).filter((call) => mayUpdate(call, hops));
@@ -219,7 +222,7 @@ function addendsOf(file: FileFacts, e: Expr): readonly (Addition & { readonly ro
   });
 }
 
-/** Whether the call loads a row, rather than transforming one. */
+/** Whether the call seems to load a row: it is a repo call, or is named `get…`, `fetch…` or `find…`. */
 const findsRow = (call: Call): boolean => isRepo(call) || /^(?:get|fetch|find)/.test(call.name);
 
 /** Follows variables to their definitions, but stops at a variable bound to a call that loads a row. */

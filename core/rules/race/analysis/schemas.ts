@@ -24,8 +24,8 @@ export function lockProtectionTest(code: Code, file: FileFacts, row: Expr): Crit
 }
 
 /**
- * Returns the parameters and fields (or else the integers) by which the query around `part` selects; empty if unknown. Each ends in a dot,
- * so that `order.` is a prefix of `order.user_id.`.
+ * Returns the source text of the parameters and fields (or else the integers) that the query around `part` filters by; empty if unknown.
+ * Each ends in a dot, so that `order.` is a prefix of `order.user_id.`.
  */
 const keysOf = onceFor((part: Expr, file: FileFacts): readonly string[] => {
   let query = part.kind === 'call' ? part : (enclosing(file, part, 'call') ?? part);

@@ -16,8 +16,8 @@ const modulesWithoutStore = [...nonStoreModules, 'Repo', 'Multi', 'Conn', 'Chang
 const writeCallSource = String.raw`(?:${writeVerbs})(?:_\w+)?!?\(`;
 
 /**
- * Matches `writesKnownStore`, a write call on a module that may be a store, the definition of a write function, or a local write call with
- * a sum.
+ * Matches `knownStoreWritePattern`, a write call on a module that may be a store, the definition of a write function, or a local write call
+ * with a sum.
  */
 export const writesStore = new RegExp(
   String.raw`${writesKnownStore.source}|\.(?=${writeCallSource})(?<!\b(?:${modulesWithoutStore.join('|')})\.)|\bdefp? ${writeCallSource}| ${writeCallSource}.{0,200} [-+] `,

@@ -43,8 +43,8 @@ export function isKeyedSet(file: FileFacts, table: Expr | undefined): boolean {
 }
 
 /**
- * Whether any process may write to the table: it is `:public`, or is a named table created in another file. Undefined if the table cannot
- * be identified.
+ * Whether any process may write to the table: it is `:public`, or is assumed to be because it is a named table created in another file.
+ * Undefined if the table cannot be identified.
  */
 export function isWritableByMany(file: FileFacts, table: Expr): boolean | undefined {
   const known = tableCreationOf(file, table);
@@ -77,7 +77,7 @@ export function redisCommandOf(file: FileFacts, { args }: Call): { readonly verb
 
 const redisCommandTable = [...libraryFunctions.values()].find((known) => known.commands)?.commands;
 
-/** The field of a hash counts as the key, and the hash as its store. */
+/** Parses a Redis command as a store access. For hash commands, the hash is the store and its field is the key. */
 function redisAccess(file: FileFacts, call: Call): StoreAccesses {
   const { verb = '', words = [] } = redisCommandOf(file, call) ?? {};
   const value = words[redisCommandTable?.writes[verb] ?? -1];

@@ -16,7 +16,7 @@ export function listAround(file: FileFacts, [first, ...others]: readonly Range[]
   return lists.find((list) => others.every((range) => contains(list.range, range)));
 }
 
-/** Under `:rest_for_one` the order also decides which children restart together. */
+/** Whether the list's supervisor uses `:rest_for_one`, where the order also decides which children restart together. */
 const isRestForOneList = (file: FileFacts, list: Range): boolean =>
   childListsIn(file).some(({ root, later }) => {
     const call = parentOf(file, root);
@@ -72,7 +72,7 @@ interface Item {
 const restOfLine = ({ text }: FileFacts, offset: number): string =>
   /^,?(?:[ \t]*#[^\r\n]*)?/.exec(text.slice(offset, offset + 1000))?.[0] ?? '';
 
-/** Undefined for a list that cannot be reordered. */
+/** Returns the list's items with their comments, or undefined if it cannot be reordered. */
 function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly Item[] | undefined {
   if (tail || bare || items.length === 0 || items.some(({ kind }) => kind === 'pair') || isRestForOneList(file, range)) return undefined;
   let start = range.start + 1;

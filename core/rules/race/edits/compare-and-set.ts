@@ -1,4 +1,4 @@
-/** An optimistic write that the function retries on a conflict. */
+/** Describes how to generate a conditional write that is retried on a conflict. */
 
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { AccessorUpdate } from '../../../analysis/stores/named-updates';

@@ -1,4 +1,4 @@
-/** Runs a read and the write that depends on it under a lock. */
+/** Suggests running a read, and the write that depends on it, under a lock. */
 
 import { findInExpr } from '../../../analysis/calls/call-graph';
 import { lastingEffectSearch } from '../../../analysis/stores/backing';
@@ -22,8 +22,8 @@ export interface Lock {
 }
 
 /**
- * Suggests wrapping the section in `:global.trans`. Undefined if both sides of a partition could reach a database or service, or if the
- * function would recurse while holding the lock.
+ * Suggests wrapping the section in `:global.trans`. Undefined if the function would recurse under the lock, or if a cluster-wide lock would
+ * guard a database or service, which both sides of a partition could reach.
  */
 export function lockSuggestion(
   code: Code,

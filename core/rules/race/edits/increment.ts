@@ -29,7 +29,10 @@ export interface Increment {
  */
 type IncrementBuilder = (increment: Increment) => (Label & { code: string; command?: string | undefined; class?: EditClass }) | undefined;
 
-/** Undefined unless the statements from the read to the write do nothing but add to the stored number. */
+/**
+ * Suggests the increment that `build` generates. Undefined unless the statements from the read to the write only add to or subtract from
+ * the stored number.
+ */
 export function incrementSuggestion({ file, update, section }: LostUpdateContext, build: IncrementBuilder): Suggestion | undefined {
   const [{ read, write }, [head, more]] = [update, section.statements];
   const chain = head?.kind === 'with' && !more ? head : undefined;

@@ -61,8 +61,8 @@ const isSafeToEvaluateEarly = (value: Expr): boolean =>
   callsBelow(value).every((call) => clockOf(call) || calledName(call) === 'Kernel.self');
 
 /**
- * Suggests `insert_new` with a retry, in which the losing process finds the row. Falls back on a lock, which is needed if the row holds the
- * result of the work.
+ * Suggests `:ets.insert_new` with a retry, on which the losing process finds the row. If the row holds the result of earlier work, may
+ * suggest a lock instead.
  */
 export function insertNewSuggestions(code: Code, file: FileFacts, found: ConditionalInsert): readonly Suggestion[] {
   const { asked, insert, table, key, absent, choice } = found;

@@ -33,7 +33,10 @@ import { requestOf } from './state-requests';
 import { updateCounter } from './update-counter';
 import { type LostUpdateContext, updateFunctionSuggestion } from './update-function';
 
-/** `all` holds all the file's lost updates. Overlapping ones, as in a transfer between two keys, must share one lock. */
+/**
+ * Returns the suggestions for `update`. `all` holds the file's lost updates: overlapping ones, as in a transfer between two keys, must
+ * share one lock.
+ */
 export function lostUpdateSuggestions(
   code: Code,
   file: FileFacts,
@@ -136,7 +139,7 @@ function lockFor({ code, file, update, section }: LostUpdateContext, isOneKey: b
   if (findInExpr(asyncCallSearch, code, file, call)) return undefined;
   // Other writers would not take the lock. This includes the application, if the code is a migration.
   if (isOneOff(file, call) || hasOtherWriter(code, file, call, section.range)) return undefined;
-  // A lock for each element costs more than the loop's own work.
+  // Suggest no lock inside a loop: one per element would probably cost more than the work itself.
   if (section.statements.some((statement) => isPerElement(file, statement))) return undefined;
   // `:atomics` and `:counters` are used precisely to avoid locks.
   if (/^:(?:atomics|counters)$/.test(call.module ?? '')) return undefined;
@@ -237,7 +240,7 @@ function storeFunctionSuggestion(subject: LostUpdateContext, { reading, writing,
     const name = byOne ?? byAmount ?? defined(/^incr(?:ement)?$/);
     const args = [...place.map(({ range }) => codeOf(file, range)), ...(byOne ? [] : [byAmount ? amount : signed])];
     const title = `Use the store’s own ${subtracts ? 'decrement' : 'increment'}`;
-    // Only a template if the result is used: callers would get the increment's result instead of the write's.
+    // If the result is used, make it a template for the user to review: callers would get the increment's result instead of the write's.
     return name && !sum ? { title, caveat, class: isResultUsed ? 'template' : 'fix', code: `${name}(${args.join(', ')})` } : undefined;
   });
   return increment ?? updateFunctionSuggestion(subject, { place, update: plain, getAndUpdate: returning, caveat });

@@ -29,7 +29,7 @@ import {
 import { type InsertionPoint, type Request, requestOf, serverOf } from './state-requests';
 import { type LostUpdateContext, updateFunctionSuggestion } from './update-function';
 
-/** `updates` are the lost updates in the section, such as the two of a transfer. */
+/** Suggests replacing the section with one request. `updates` are its lost updates; a transfer has two. */
 export function oneRequestSuggestion(subject: LostUpdateContext, updates: readonly LostUpdate[]): Suggestion | undefined {
   const { code, file, update, section: given } = subject;
   const section = branchesOf(given.statements.at(-1) as Expr)[0] ? given : withResult(file, given);

@@ -38,7 +38,10 @@ export function harmOfReload(code: Code, file: FileFacts, near: Expr, schema: st
 
 export const usesPrefixes = (code: Code): boolean => code.filesWith([queryPrefixMarkers]).some(({ path }) => path.endsWith('.ex'));
 
-/** `get` reads the row, and `merge` keeps what a query does not load: preloads, virtual fields and `load_in_query: false`. */
+/**
+ * Returns code generators for a reload. `get` queries the row. `merge` copies its columns into the old struct, keeping preloads, virtual
+ * fields and `load_in_query: false` fields.
+ */
 export const reloadCode = (row: string, key: string, hasPrefix: boolean) => ({
   get: (query: string) => `get!(${query}, ${row}.${key}${hasPrefix ? `, prefix: ${row}.__meta__.prefix` : ''})`,
   merge: (current: string, schema: string) => `Map.merge(${row}, Map.take(${current}, ${schema}.__schema__(:query_fields)))`,

@@ -227,7 +227,7 @@ function branchOnRowCount(
   return replaceCode(file, isWhole ? choice.range : rest.range, caseCode(counted, name, clauses, /\n|\|>/.test(counted)));
 }
 
-/** Adds the check to the query of an `update_all`. */
+/** Suggests moving the Elixir check into the `where` of the `update_all`. */
 export function guardedIncrementSuggestions(
   code: Code,
   file: FileFacts,

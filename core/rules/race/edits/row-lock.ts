@@ -1,4 +1,4 @@
-/** Ecto: reads a row with `FOR UPDATE`, in one transaction with its update. */
+/** Suggests reading an Ecto row with `FOR UPDATE`, in one transaction with its update. */
 
 import { defineCallSearch, findInExpr, libraryOf } from '../../../analysis/calls/call-graph';
 import { isPureCall } from '../../../analysis/stores/backing';
@@ -51,8 +51,8 @@ const effectDepth = 8;
 const rowInsertSearch = defineCallSearch(/insert/, (code, step) => libraryOf(code, step)?.does === 'inserts rows');
 
 /**
- * Suggests locking the row in a transaction, and moves mail, requests, broadcasts and cache invalidations to after the commit. Empty if
- * they cannot be moved, and for SQLite, which has no row locks.
+ * Suggests locking the row in a transaction. If the edit adds the transaction, it moves mail, requests, broadcasts and cache invalidations
+ * to after the commit. Empty if they cannot be moved, and for SQLite, which has no row locks.
  */
 export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): readonly Suggestion[] {
   const source = lockableSourceOf(file, project, use);

@@ -1,4 +1,4 @@
-/** ETS: a compare-and-swap of the row that was looked up, with a retry. */
+/** Suggests replacing an ETS write with a compare-and-swap against the row that was looked up, plus a retry. */
 
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';

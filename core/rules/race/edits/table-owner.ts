@@ -1,4 +1,4 @@
-/** Creates a named table in `Application.start/2`, whose process lives as long as the application. */
+/** Suggests creating a named ETS table in `Application.start/2`, so that it lives as long as the application. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -19,8 +19,8 @@ import { hasTableOption } from '../analysis/stores';
 const placeholder = 'create_table()';
 
 /**
- * Suggests creating the table at application start. Empty if the table is not public, if it holds a limit that only losing the table
- * resets, or if the application is unknown.
+ * Suggests creating the table at application start. Empty if the table is not public, if the application is unknown, or if the table counts
+ * towards a limit that would then never be reset.
  */
 export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Call, name: string): readonly Suggestion[] {
   const root = file.path.replace(/(?:^|(?<=\/))lib\/.*/, '');
@@ -65,7 +65,7 @@ function hasLimitWithoutReset(file: FileFacts): boolean {
   return adds && has(/^[<>]=?$/) && !has(/^-$/) && !resets;
 }
 
-/** The edit that puts the placeholder before the first statement of each `start/2`. */
+/** Returns, for each `Application.start/2`, an edit that inserts `createTablePlaceholder` before its first statement. */
 const applicationStartEditsIn = (file: FileFacts) =>
   functionsIn(file)
     .filter(({ callback }) => callback === 'Application.start/2')

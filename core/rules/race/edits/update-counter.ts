@@ -74,7 +74,10 @@ interface Sum extends CounterStep {
   readonly at: number;
 }
 
-/** `all` holds all the file's lost updates. If it is omitted, or another update could overwrite the count, the edit has class `lab`. */
+/**
+ * Suggests `:ets.update_counter`. `all` holds the file's lost updates. If `all` is omitted, or another write could overwrite the count, the
+ * edit has class `lab` instead of `fix`.
+ */
 export function updateCounter(code: Code, file: FileFacts, update: LostUpdate, all?: readonly LostUpdate[]): CounterEdit | undefined {
   const counter = counterOf(code, file, update);
   const tests = counter && testsBefore(counter);
@@ -93,7 +96,7 @@ export function updateCounter(code: Code, file: FileFacts, update: LostUpdate, a
   };
 }
 
-/** Whether no other writer overwrites the count or stores a float in it. */
+/** Whether no other lost update in this file overwrites the count, and no insert stores a float in it. */
 function hasNoConflictingWriter({ code, file, row, sums }: Counter, all: readonly LostUpdate[]): boolean {
   const mayBeSame = (other: WrittenRow): boolean => {
     const [own, theirs] = [row, other].map(({ key }) => /^\{?:\w+/.exec(key)?.[0]);
@@ -102,7 +105,7 @@ function hasNoConflictingWriter({ code, file, row, sums }: Counter, all: readonl
   return !conflictingWritesIn(all, { code, file }).some((other) => mayBeSame(other) && sums.some(({ at }) => other.columns.has(at)));
 }
 
-/** The rows of the lost updates that no `update_counter` can replace, and the columns that are given a float. */
+/** Returns the rows written by lost updates that `update_counter` cannot replace, and the columns in which an insert stores a float. */
 const conflictingWritesIn = onceFor((all: readonly LostUpdate[], { code, file }: Pick<Counter, 'code' | 'file'>): readonly WrittenRow[] => {
   const rowsOf = (calls: readonly Call[]): readonly WrittenRow[] => calls.flatMap((call) => rowWrittenBy(code, file, call) ?? []);
   const fractional = rowsOf(callsTo(file, [':ets.insert/2'])).flatMap((row) => {
@@ -275,7 +278,7 @@ function branchesContinueAlike(counter: Counter): boolean {
   return after(opening) === after(statementOf(file, write));
 }
 
-/** Whether `e` is the new value of the first sum. */
+/** Whether `e` is the new value of the first incremented column. */
 function isSumOf(counter: Counter, e: Expr | undefined): boolean {
   const [{ at, step } = { at: 0, step: undefined }, { sum }] = [columnOf(counter, e), counter];
   return at === sum.at && step?.subtracts === sum.subtracts && sameValue(counter.file, step.by, sum.by);
@@ -308,7 +311,7 @@ function countUpTo(counter: Counter, test: WriteCondition): readonly TextEdit[] 
   return [replaceCode(file, reads.range, `[${old.name}, _] = ${updateCounterCode(counter, operation)}`), ...withoutWrite(counter, write)];
 }
 
-/** Code for the last number that the check lets the counter reach. */
+/** Returns code for the highest value that the check lets the counter reach, or the lowest if it counts down. */
 function limitOf(counter: Counter, [condition, holds]: WriteCondition): string | undefined {
   const { file, read, section, sum } = counter;
   if (condition.kind !== 'binary') return undefined;

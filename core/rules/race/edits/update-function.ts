@@ -33,7 +33,10 @@ export interface UpdateFunctions {
   readonly caveat?: string;
 }
 
-/** Returns undefined if the moved code could block or crash the store's process, which will run it. */
+/**
+ * Suggests moving the section into the store's update callback. Undefined if it has impure calls or an explicit `raise`, since the store's
+ * process will run it.
+ */
 export function updateFunctionSuggestion(
   { code, file, update, section: given }: LostUpdateContext,
   how: UpdateFunctions,

@@ -1,4 +1,4 @@
-/** Ecto: inserts that leave a conflict to the database, and still return the row that is stored. */
+/** Suggestions for an Ecto check-then-insert race: an upsert that returns the stored row, or a retry on a unique constraint error. */
 
 import { callSiteOf } from '../../../analysis/calls/call-graph';
 import { mayRunInside } from '../../../analysis/solver/call-paths';
